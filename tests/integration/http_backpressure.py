@@ -29,7 +29,7 @@ class Maps:
 
     def start_map(self, nodes=1):
         for number in range(nodes):
-            self.start_at(number, "127.0.0.1", "127.0.0.1", "--map", self.flag)
+            self.start_at(number, "127.0.0.1", "127.0.0.1", "--store", "memory", "--map", self.flag)
         self.settle(*range(nodes))
 
     def fill(self, count, value):
@@ -75,7 +75,7 @@ class Maps:
             self.assertEqual(len(json.loads(response.read().partition(b"\r\n\r\n")[2])["values"]), 20)
 
     def test_an_empty_snapshot_is_just_the_marker(self):
-        self.start(0, "--map", self.flag)
+        self.start(0, "--store", "memory", "--map", self.flag)
         self.assertEqual(next(self.stream("GET", "/maps/m?watch=yes&snapshot=yes")), MARKER)
 
     def test_a_listing_that_is_cut_off_does_not_look_complete(self):
@@ -92,10 +92,10 @@ class Maps:
             if INSIDE not in os.environ or not os.access(link.DEVICE, os.R_OK | os.W_OK):
                 self.skipTest(f"this needs a network namespace and {link.DEVICE}")
             self.addCleanup(link.Link(rtt_seconds=0.1).close)
-            self.start_at(0, link.LOCAL, link.REMOTE, "--map", self.flag)
+            self.start_at(0, link.LOCAL, link.REMOTE, "--store", "memory", "--map", self.flag)
             keys = self.fill(20_000, b"v" * 100)
             for number in (1, 2):
-                self.start_at(number, link.LOCAL, link.REMOTE, "--map", self.flag)
+                self.start_at(number, link.LOCAL, link.REMOTE, "--store", "memory", "--map", self.flag)
             lines = self.stream("GET", "/maps/m?watch=yes&snapshot=yes", node=2)
             for node in self.nodes[:2]:
                 self.settle(0, 1, 2)
@@ -120,7 +120,7 @@ class Partitioned(Maps, ApiCase):
 
     def test_a_listing_is_cut_off_when_a_partition_becomes_unavailable(self):
         for number in range(2):
-            self.start_at(number, "127.0.0.1", "127.0.0.1", "--map", self.flag, "--map-fail-on-loss")
+            self.start_at(number, "127.0.0.1", "127.0.0.1", "--store", "memory", "--map", self.flag, "--map-fail-on-loss")
         self.settle(0, 1)
         self.fill(100, bytes(60_000))
         response = self.open("GET", "/maps/m")

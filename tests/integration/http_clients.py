@@ -35,7 +35,7 @@ class Direct(DataCase):
         self.release = self.scratch / "release"
         wait = f"sh -c 'for i in $(seq 600); do [ -e {self.release} ] && break; sleep 0.1; done'"
         for number, handler in enumerate(("echo early", wait)):
-            self.start(number, "--map", "flags,sessions=2", "--on-query", f"slow={handler}")
+            self.start(number, "--map", "flags,sessions=2", "--store", "memory", "--on-query", f"slow={handler}")
         self.settle(0, 1)
         self.url = f"http://127.0.0.1:{self.start_proxy(self.nodes[0].api)}"
 

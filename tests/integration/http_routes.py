@@ -93,6 +93,16 @@ class Routes(ApiCase):
             self.assertEqual(listed, keys)
         self.api("PUT", "/labels/a%0Ab", status=400)
 
+    def test_a_listing_is_complete_or_says_that_there_is_more(self):
+        keys = [f"{number:03}" for number in range(250)]
+        for name, _ in MAPS:
+            self.send_all("PUT", [f"/maps/{name}/{key}" for key in keys], bytes(1021))  # 64 keys fill a page exactly
+            for limit in (None, 1, 63, 64, 65, 100, 128, 249, 250, 251):
+                with self.subTest(map=name, limit=limit):
+                    listing = self.api("GET", f"/maps/{name}?keys_only=yes" + (f"&limit={limit}" if limit else ""))
+                    self.assertEqual([entry["key"] for entry in listing["values"]], keys[:limit])
+                    self.assertEqual(listing.get("more", False), keys[:limit] != keys)
+
     def test_a_conditional_write_is_refused_and_changes_nothing(self):
         for name, _ in MAPS:
             self.api("PUT", f"/maps/{name}/lock", "first")

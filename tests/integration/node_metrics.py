@@ -16,7 +16,8 @@ PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/metrics.md"
 class NodeMetrics(NodeCase):
     def setUp(self):
         super().setUp()
-        self.node = self.start(0, "--label", 'rack=a "b"\\', "--service", "sql=5432", "--map", "flags,sessions=1")
+        self.node = self.start(0, "--label", 'rack=a "b"\\', "--service", "sql=5432", "--map", "flags,sessions=1",
+                               "--store", "memory")
 
     def test_nodes_compress_large_packets(self):
         labels = [word for i in range(12) for word in ("--label", f"a-long-name-of-a-label-{i}=a-value-of-the-same-length")]

@@ -101,10 +101,10 @@ class RealNodes(PageCase):
         self.sees("#who-state", "alive")
 
     def test_a_node_becomes_safe_to_stop_once_another_has_its_map(self):
-        self.look_at(self.add("db1", "--map", "flags"))
+        self.look_at(self.add("db1", "--map", "flags", "--store", "memory"))
         self.call("set", "flags", "theme", "dark")
         self.sees("#stop", "db1 is not safe to stop")
-        self.add("db2", "--map", "flags")
+        self.add("db2", "--map", "flags", "--store", "memory")
         self.sees("#stop", "db1 is safe to stop")
         self.sees("#maps tr", "flags .* db1 and db2 up to date")
         self.assertEqual([line for line in self.shown("#log li") if "peerkit/" in line], [])
@@ -160,8 +160,42 @@ class RealNodes(PageCase):
         node = self.add("api1")
         self.look_at(node)
         self.sees("#members .state, #hidden", "alive")
-        self.look_at(node, "node.test")
-        self.sees("#members .state, #hidden", "alive", ".*write localhost.*")
+        self.look_at(self.add("api2", "--api-proxies", "127.0.0.1"), "node.test")
+        self.sees("#members .state, #hidden", "alive", "alive", ".*--api-read all.*")
+
+    def test_the_page_asks_for_the_token_and_never_puts_it_in_a_url(self):
+        token = self.scratch / "token"
+        token.write_text("the-first-token-1\n")
+        token.chmod(0o600)
+        node = Node(self.scratch, 0, "api1")
+        node.command += ["--api-token-file", token]
+        node.start()
+        self.addCleanup(node.kill)
+        self.until(node.listens)
+        self.addCleanup(self.browser.execute, "sessionStorage.clear()")
+
+        def enter(text):
+            for key in text + ENTER:
+                self.browser.press(key)
+
+        self.look_at(node)
+        self.says(r"This node requires its API token\.")
+        enter("wrong")
+        self.says(r"The node does not accept this token\.")
+        enter("the-first-token-1")
+        self.sees("#login, #members .state", "alive")
+        self.start(1, name="db1")
+        self.until(lambda: any(" up db1" in line for line in self.shown("#log li")), "the event stream works")
+        urls = self.browser.execute("return [location.href, ...performance.getEntries().map(e => e.name)]")
+        self.assertNotIn("token", " ".join(urls))
+        self.look_at(node)
+        self.sees("#members .state", "alive", "alive")
+        token.write_text("the-second-token-2\n")
+        node.process.send_signal(signal.SIGHUP)
+        self.says(r"The node does not accept this token\.")
+        self.sees("#members .state")
+        enter("the-second-token-2")
+        self.sees("#members .state", "alive", "alive")
 
 
 def cluster(size, **changes):

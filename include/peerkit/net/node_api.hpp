@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,26 +30,29 @@ class pubsub;
 class replicated_map;
 struct node_health;
 
-/// Which clients may read entries, messages and log lines over the API. All clients may read the rest.
+/// Which clients may read over the API.
 enum class api_readers : std::uint8_t {
-    local, ///< clients on the same machine, and clients with the token
-    all,   ///< all clients that reach the port
+    /// If there is a token, only clients that send it. Otherwise, entries, map values, messages and log lines are
+    /// limited to clients on this machine.
+    local,
+    all, ///< every client that reaches the port reads everything, without the token
 };
 
 /// The settings of a node's HTTP API.
 struct api_options {
-    ip_address address{};      ///< the address to listen on; none: all addresses of this machine
-    std::uint16_t port = 8000; ///< the first port to try; 0: any free port
-    unsigned ports = 100;      ///< how many ports to try, from `port` upwards
-    /// Lets clients on other machines change the node and read everything. Empty: only clients on this machine do.
+    /// The address to listen on. None: loopback, both 127.0.0.1 and ::1. `0.0.0.0` or `::`: all addresses.
+    ip_address address{};
+    /// The port to listen on, or 0 for any free port. None: the first free port from 8000 to 8099.
+    std::optional<std::uint16_t> port{};
+    /// The bearer token that every client must send, local ones included. Empty: only local clients may make changes.
     std::string token{};
     std::size_t followers = 256; ///< the number of clients that may follow the events at once
     api_readers readers = api_readers::local;
-    /// Addresses of proxies. Their clients count as clients on other machines. A proxy on this machine that adds no
-    /// header, such as Tailscale with userspace networking, has the address 127.0.0.1.
+    /// Addresses of proxies, whose clients count as remote and may use any host name. A proxy on this machine, such as
+    /// Tailscale with userspace networking, has the address 127.0.0.1.
     std::vector<ip_prefix> proxies{};
-    /// Serve only `GET /metrics`, `/sd`, `/ready` and `/keys`: for a second port that Prometheus reaches, while the
-    /// whole API listens on loopback.
+    /// Serve only `GET /metrics`, `/sd`, `/keys`, `/ready` and a `/health` without details: for a second port that
+    /// Prometheus and probes reach, while the whole API listens on loopback.
     bool only_metrics = false;
 };
 
@@ -64,17 +68,16 @@ struct api_answer {
 /// The HTTP API of one node. It serves a page that shows the cluster at `/`, and the routes that docs/reference/http.md
 /// lists, such as `/members`, `/health` and `/metrics`.
 ///
-/// All clients that reach the port may read the state of the cluster. Entries, messages and log lines are for clients
-/// on this machine and for those with the token, unless `api_options::readers` says otherwise. Changes are accepted
-/// from this machine, and from other machines with the token. Web pages of other sites get nothing of that. There is no
-/// TLS.
+/// By default, it listens only on loopback. If `api_options::token` is set, a client without it gets only the empty
+/// dashboard and the bare status of `/health` and `/ready`. Without a token, local clients have full access, and remote
+/// clients that reach the port may read the cluster's state, but no entries, map values, messages or log lines. There
+/// is no TLS.
 ///
 /// Call all functions on the executor. `run()` of the `io_context` does not return before `stop`.
 /// @par Example
 /// @code
 /// auto api = net::node_api::listen(executor, {.port = 8000});
 /// if (!api) return log(api.error().message());
-/// config.self.api_port = api->port(); // tells other members and Prometheus where the API is
 /// auto node = net::node::create(executor, std::move(config));
 /// if (!node) return log(node.error().message());
 /// api->serve(*node); // before `start`, so that the page has the first events as well
@@ -89,10 +92,10 @@ public:
     using route_with_parameters =
         std::function<api_answer(std::string_view below, std::string_view body, request_target const& target)>;
 
-    /// Listens on the first free port. No request is answered before `serve`.
+    /// Starts listening. No request is answered before `serve`.
     /// @par Errors
-    /// `net_error::no_free_port` (position: the number of ports tried), `net_error::bind_failed`,
-    /// `net_error::listen_failed`, `net_error::socket_failed`
+    /// `net_error::port_in_use` if `api_options::port` is set, `net_error::no_free_port` if it is not (position: the
+    /// number of ports tried), `net_error::bind_failed`, `net_error::listen_failed`, `net_error::socket_failed`
     [[nodiscard]] PEERKIT_DECL static result<node_api> listen(asio::any_io_executor const& executor,
                                                               api_options options);
 
@@ -111,8 +114,8 @@ public:
     /// Closes all connections at once and stops listening.
     PEERKIT_DECL void stop();
 
-    /// Adds a route, or replaces one of this class. Requests with other methods than GET count as changes. All clients
-    /// may GET it.
+    /// Adds a route, or replaces one of this class. Requests with other methods than GET count as changes. Clients
+    /// that may read `/members` may GET it.
     /// @par Example
     /// @code
     /// api.add("POST", "/backup", [&](std::string_view, std::string_view body) -> net::api_answer {
@@ -140,7 +143,7 @@ public:
         detail::reject_handler<Handler, node_health&>();
     }
     /// @endcond
-    /// Replaces `api_options::token`.
+    /// Replaces `api_options::token`. A different token ends all event streams, subscriptions and watches.
     PEERKIT_DECL void set_token(std::string token);
     /// Sends an event of your own to the clients that follow `/events` and may read messages. `json` is an object on
     /// one line.

@@ -82,7 +82,7 @@ bool has(std::string const& text, std::string_view part) { return text.find(part
 
 TEST_CASE("an event reaches the clients that follow, with the member that it is about") {
     served s;
-    reader follower{s.loop, s.api->port(), "GET /events HTTP/1.1\r\nHost: x\r\n\r\n"};
+    reader follower{s.loop, s.api->port(), "GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n"};
     s.join();
     CHECK(eventually(s.loop, [&] { return follower.has(R"("event":"up","name":"b")"); }));
     CHECK(follower.has(R"("member":{"name":"b",)"));
@@ -144,9 +144,45 @@ TEST_CASE("labels and entries of the node can be changed") {
     CHECK(has(s.ask("GET /entries?prefix=shard/"), R"("key":"shard/7","value":"ready")"));
 }
 
-TEST_CASE("a page that gives this machine a name of its own sees members, but no entries and messages") {
+TEST_CASE("a page that gives this machine a name of its own sees only the status of the probes") {
     served s;
-    std::string const host = "evil.example";
+    for (std::string const path : {"/", "/members", "/events", "/entries", "/metrics", "/sd", "/nothing"})
+        CHECK(has(s.ask("GET " + path, {}, "evil.example"), " 403 "));
+    CHECK(s.ask("GET /health", {}, "evil.example").ends_with("\r\n{\"status\":\"ok\"}\n"));
+    CHECK(s.ask("GET /ready", {}, "evil.example").ends_with("\r\n{\"ready\":true}\n"));
+}
+
+TEST_CASE("an explicit port never moves, and the default port does") {
+    asio::io_context loop;
+    auto const first = node_api::listen(loop.get_executor(), {}).value();
+    CHECK(node_api::listen(loop.get_executor(), {}).value().port() != first.port());
+    auto const refused = node_api::listen(loop.get_executor(), {.port = first.port()});
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error() == peerkit::net::net_error::port_in_use);
+    CHECK(has(refused.error().message(), "see upgrade step \"API port\""));
+}
+
+TEST_CASE("by default the API listens only on loopback") {
+    asio::io_context loop;
+    auto const api = node_api::listen(loop.get_executor(), {.port = 0}).value();
+    // A listener on all addresses would also hold the port at this one.
+    auto const other =
+        node_api::listen(loop.get_executor(), {.address = ip_address::v4(127, 0, 0, 2), .port = api.port()});
+    CHECK((other || other.error() != peerkit::net::net_error::port_in_use));
+}
+
+TEST_CASE("a client of a proxy sees members, but no entries and messages") {
+    served s;
+    s.api = node_api::listen(s.loop.get_executor(), {.port = 0, .proxies = {*peerkit::ip_prefix::parse("127.0.0.1")}})
+                .value();
+    s.api->serve(*s.a);
+    CHECK(has(s.ask("GET /members", {}, "node.example"), " 200 "));
+    CHECK(has(s.ask("GET /entries", {}, "node.example"), " 403 "));
+}
+
+TEST_CASE("a remote client sees members, but no entries and messages") {
+    served s;
+    std::string const host = "localhost\r\nX-Forwarded-For: 192.0.2.1";
     reader page{s.loop, s.api->port(), "GET /events HTTP/1.1\r\nHost: " + host + "\r\n\r\n"};
     reader own{s.loop, s.api->port(), "GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n"};
     s.join();
@@ -161,7 +197,7 @@ TEST_CASE("a page that gives this machine a name of its own sees members, but no
     CHECK(has(s.ask("GET /entries"), "secret-value"));
     std::string const refused = s.ask("GET /entries", {}, host);
     CHECK(has(refused, " 403 "));
-    CHECK(has(refused, "write localhost"));
+    CHECK(has(refused, "--api-read all"));
     for (std::string const open : {"/", "/health", "/ready", "/members", "/metrics", "/sd", "/keys", "/probes"}) {
         CAPTURE(open);
         std::string const answer = s.ask("GET " + open, {}, host);
@@ -233,7 +269,7 @@ TEST_CASE("the host adds routes, and completes the health document") {
 
 TEST_CASE("the loop ends after the API and its node have stopped") {
     served s;
-    reader follower{s.loop, s.api->port(), "GET /events HTTP/1.1\r\nHost: x\r\n\r\n"};
+    reader follower{s.loop, s.api->port(), "GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n"};
     REQUIRE(eventually(s.loop, [&] { return follower.has("retry"); }));
     s.api->stop();
     s.a->stop();
@@ -276,8 +312,9 @@ TEST_CASE("a port for metrics has no other routes") {
                 .value();
     s.api->serve(*s.a);
     CHECK(has(s.ask("GET /metrics"), "process_start_time_seconds"));
-    CHECK(has(s.ask("GET /members"), "; there are /keys, /metrics, /ready, /sd\""));
+    CHECK(has(s.ask("GET /members"), "; there are /health, /keys, /metrics, /ready, /sd\""));
     CHECK(has(s.ask("PUT /labels/a", "b"), " 404 "));
+    CHECK(s.ask("GET /health").ends_with("\r\n{\"status\":\"ok\"}\n"));
 }
 
 TEST_CASE("the API follows a moved node and map, and outlives them") {

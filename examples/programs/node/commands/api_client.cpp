@@ -39,13 +39,13 @@ using peerkit::net::http_message;
 /// Sends requests to a node.
 class connection {
 public:
-    /// Is given the status of an answer, and the next part of its body.
-    using part_handler = std::function<void(unsigned status, std::string part)>;
+    /// Is given the next part of a body.
+    using part_handler = std::function<void(std::string part)>;
 
     /// @param patience for the next part of an answer
     connection(std::string const& api, std::chrono::seconds patience) : there_{parse(api)}, patience_{patience} {}
 
-    /// @param take gets the body; empty: it is in the result
+    /// @param take gets the body of a successful response; empty: it is in the result
     http_message send(http_request const& request, part_handler const& take = {}) {
         asio::io_context loop;
         peerkit::result<http_message> got = peerkit::fail(peerkit::net::net_error::cancelled);
@@ -71,8 +71,11 @@ private:
         }
         std::string const advice = there_.is_host_name() ? ". To select a member by name, use --name" : "";
         if (is_unknown) return "cannot reach the API at " + where + ": unknown host" + advice;
+        bool const is_local = where.starts_with("127.0.0.1:") || where.starts_with("localhost:");
         return "no node is listening at " + where +
-               "; start one with `peerkit-node --network-key-file FILE`, or select another with --api" + advice;
+               "; start one with `peerkit-node --network-key-file FILE`, or select another with --api" + advice +
+               (is_local ? ""
+                         : ". Without --api-bind, a node listens only on loopback; see upgrade step \"API address\"");
     }
 
     static peerkit::endpoint parse(std::string const& api) {
@@ -93,7 +96,7 @@ private:
         constexpr std::size_t longest = std::size_t{256} << 20U;
         net::http_parser parser = net::http_parser::of_answer(longest);
         auto const on_part = [&] {
-            if (take && parser.message().status >= 200) take(parser.message().status, parser.take_body());
+            if (take && parser.message().status == 200) take(parser.take_body());
             guard.extend(patience_); // afterwards, because a full pipe can block `take` for any time
         };
         std::string text = net::http_request_text(request, there_.to_string(), false);
@@ -117,10 +120,28 @@ http_request make_request(std::string const& method, std::string const& path, ap
     return request;
 }
 
-void add_token(http_request& request, api_target const& api) {
-    if (api.token_file.empty()) return;
-    request.headers.push_back(
-        {"Authorization", "Bearer " + program_settings::read_secret(api.token_file, "--token-file")});
+bool asks_for_token(http_message const& response) {
+    return response.header("www-authenticate") == R"(Bearer realm="peerkit")";
+}
+
+/// Returns the token, which is read only once because its file may be a pipe.
+std::string const& token_of(api_target const& api) {
+    static std::string const token = program_settings::read_secret(api.token_file, "--token-file");
+    return token;
+}
+
+/// Any program may be listening at the default address, which the user has not named, so it gets the token only after
+/// it has asked for it as a node does.
+http_message send(api_target const& api, http_request request, std::chrono::seconds patience,
+                  connection::part_handler const& take = {}) {
+    connection node{api.where, patience};
+    if (api.token_file.empty()) return node.send(request, take);
+    std::string const credentials = "Bearer " + token_of(api);
+    if (api.where == api_target::default_address) {
+        if (http_message response = node.send(request, take); !asks_for_token(response)) return response;
+    }
+    request.headers.push_back({"Authorization", credentials});
+    return node.send(request, take);
 }
 
 /// Registries have the same port as nodes, and their state in every answer.
@@ -139,12 +160,11 @@ void refuse_registry(std::string const& api, std::string const& document) {
     throw refusal{exit_failed, api + ": " + (reason.empty() ? peerkit::printable(document) : reason)};
 }
 
-http_message send_with_token(api_target const& api, std::string const& method, std::string const& path,
-                             std::string const& body, std::chrono::seconds patience, bool allows_missing = false) {
+http_message send_or_refuse(api_target const& api, std::string const& method, std::string const& path,
+                            std::string const& body, std::chrono::seconds patience, bool allows_missing = false) {
     http_request request = make_request(method, path, {});
-    add_token(request, api);
     request.body = body;
-    http_message got = connection{api.where, patience}.send(request);
+    http_message got = send(api, std::move(request), patience);
     if (allows_missing && got.status == 404 && got.body.find(R"("code":"no_such_key")") != std::string::npos)
         return got;
     if (got.status != 200) refuse_answer(api.where, got.body);
@@ -194,42 +214,44 @@ std::string with_parameters(std::string path, api_parameters const& parameters) 
     return path;
 }
 
-api_reply ask(std::string const& api, std::string const& path, api_parameters const& parameters) {
-    http_message const got = connection{api, 5s}.send(make_request("GET", path, parameters));
-    refuse_registry(api, got.body);
+api_reply ask(api_target const& api, std::string const& path, api_parameters const& parameters) {
+    http_message const got = send(api, make_request("GET", path, parameters), 5s);
+    // A probe's response does not say why it has no details, but the refusal of any other route does.
+    if (got.body == "{\"status\":\"ok\"}\n" || got.body == "{\"status\":\"leaving\"}\n")
+        refuse_answer(api.where, send(api, make_request("GET", "/members", {}), 5s).body);
+    refuse_registry(api.where, got.body);
     return {static_cast<int>(got.status), got.body};
 }
 
 std::string change(api_target const& api, std::string const& method, std::string const& path, std::string const& body,
                    std::chrono::seconds patience) {
-    return send_with_token(api, method, path, body, patience).body;
+    return send_or_refuse(api, method, path, body, patience).body;
 }
 
 std::optional<std::string> fetch_value(api_target const& api, std::string const& path, std::chrono::seconds patience) {
-    http_message const got = send_with_token(api, "GET", path, {}, patience, /*allows_missing=*/true);
+    http_message const got = send_or_refuse(api, "GET", path, {}, patience, /*allows_missing=*/true);
     return got.status == 200 ? std::optional{got.body} : std::nullopt;
 }
 
 api_page fetch_page(api_target const& api, std::string const& path, std::chrono::seconds patience) {
-    http_message const got = send_with_token(api, "GET", path, {}, patience);
+    http_message const got = send_or_refuse(api, "GET", path, {}, patience);
     return {got.body, std::string{got.header("peerkit-cursor")}};
 }
 
 void follow(api_target const& api, std::string const& method, std::string const& path, std::string const& body,
             api_parameters const& parameters, std::function<void(std::string_view line)> const& take) {
     http_request request = make_request(method, path, parameters);
-    add_token(request, api);
     request.body = body;
     std::string rest;
-    auto const take_part = [&](unsigned status, std::string const& part) {
+    auto const take_part = [&](std::string const& part) {
         rest += part;
-        if (status != 200) return;
         std::size_t begin = 0;
         for (std::size_t end = 0; (end = rest.find('\n', begin)) != rest.npos; begin = end + 1)
             take(std::string_view{rest}.substr(begin, end - begin));
         rest.erase(0, begin);
     };
-    if (connection{api.where, 70s}.send(request, take_part).status != 200) refuse_answer(api.where, rest);
+    http_message const got = send(api, std::move(request), 70s, take_part);
+    if (got.status != 200) refuse_answer(api.where, got.body);
 }
 
 } // namespace node_program

@@ -25,8 +25,10 @@ struct api_page {
 
 /// The API of one node.
 struct api_target {
-    std::string where{"127.0.0.1:8000"}; ///< HOST[:PORT]
-    std::string token_file{};            ///< with the secret of the node, for changes from another machine; empty: none
+    static constexpr char const* default_address = "127.0.0.1:8000";
+
+    std::string where{default_address}; ///< HOST[:PORT]
+    std::string token_file{};           ///< empty: none. Never set it for an address that a member announced.
 };
 
 /// A member, and the node to ask about it.
@@ -43,7 +45,7 @@ std::string escaped(std::string_view text);
 std::string with_parameters(std::string path, api_parameters const& parameters);
 
 /// GET `path` with these parameters. @throws refusal if that is no address, or does not answer
-api_reply ask(std::string const& api, std::string const& path, api_parameters const& parameters = {});
+api_reply ask(api_target const& api, std::string const& path, api_parameters const& parameters = {});
 
 /// Sends what changes the node. @returns the answer @throws refusal as `ask`, and with the reason that the node gives
 std::string change(api_target const& api, std::string const& method, std::string const& path,

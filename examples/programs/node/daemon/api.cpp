@@ -2,11 +2,16 @@
 // Opens the ports of the API and of the metrics, and completes the health document.
 #include "api.hpp"
 
+#include <node/common/status_queries.hpp>
 #include <node/common/troubles.hpp>
 
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/interfaces.hpp>
 
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,42 +20,88 @@ namespace node_program {
 
 using namespace peerkit;
 
+namespace {
+
+/// Whether the API accepts connections to `address`.
+bool api_listens_at(run_settings const& settings, ip_address const& address) {
+    if (settings.api_bind) return settings.api_bind == address;
+    return address == ip_address::v4(127, 0, 0, 1) || address == *ip_address::parse("::1");
+}
+
+} // namespace
+
 net::node_api open_api(asio::any_io_executor const& executor, run_settings const& settings) {
-    net::api_options options;
-    options.address = settings.api_bind ? settings.api_bind : settings.bind;
-    options.port = settings.api_port;
-    options.token = settings.api_token;
-    options.readers = settings.api_read;
-    options.proxies = settings.api_proxies;
-    unsigned const ports = options.ports;
-    ip_address const address = options.address;
+    net::api_options options{.address = settings.api_bind,
+                             .token = settings.api_token,
+                             .readers = settings.api_read,
+                             .proxies = settings.api_proxies};
+    if (settings.has_api_port) options.port = settings.api_port;
+    if (settings.check_only) options.port = std::uint16_t{0}; // a running node has the real one
     auto made = net::node_api::listen(executor, std::move(options));
     if (made) return std::move(*made);
+    std::string const port = std::to_string(settings.api_port);
+    if (made.error() == net::net_error::port_in_use)
+        throw refusal{exit_failed,
+                      "--api-port " + port + " is in use; give each node its own port; see upgrade step \"API port\""};
     if (made.error() == net::net_error::no_free_port)
-        throw refusal{exit_failed, "--api-port: all " + std::to_string(ports) + " ports from " +
-                                       std::to_string(settings.api_port) + " up are in use"};
-    std::string const where = address ? address.to_string() + ":" : "port ";
-    throw refusal{exit_failed, std::string{settings.api_bind ? "--api-bind"
-                                           : settings.bind   ? "--bind"
-                                                             : "--api-port"} +
-                                   ": " + where + std::to_string(settings.api_port) + ": " + plain_text(made.error())};
+        throw refusal{exit_failed, "--api-port: all " + std::to_string(made.error().position()) + " ports from " +
+                                       port + " up are in use"};
+    std::string const where =
+        settings.api_bind ? "--api-bind: " + settings.api_bind.to_string() + ":" : "--api-port: port ";
+    throw refusal{exit_failed, where + port + ": " + plain_text(made.error())};
 }
 
 net::node_api open_metrics(asio::any_io_executor const& executor, run_settings const& settings) {
-    auto made = net::node_api::listen(
-        executor, {.address = settings.bind, .port = settings.metrics_port, .ports = 1, .only_metrics = true});
+    auto made = net::node_api::listen(executor, {.address = settings.bind ? settings.bind : ip_address::v4(0, 0, 0, 0),
+                                                 .port = settings.metrics_port,
+                                                 .token = settings.api_token,
+                                                 .readers = settings.api_read,
+                                                 .proxies = settings.api_proxies,
+                                                 .only_metrics = true});
     if (made) return std::move(*made);
-    bool const taken = made.error() == net::net_error::no_free_port;
+    bool const taken = made.error() == net::net_error::port_in_use;
     throw refusal{exit_failed, "--metrics-port " + std::to_string(settings.metrics_port) + ": " +
                                    (taken ? "this port is in use; choose one that differs from --port and --api-port"
                                           : plain_text(made.error()))};
 }
 
 bool hides_api(run_settings const& settings, description const& self) {
-    if (!settings.api_bind.is_loopback()) return false;
-    if (!self.addresses.empty()) return self.addresses.front().address != settings.api_bind;
+    if (settings.api_bind && !settings.api_bind.is_loopback()) return false;
+    if (!self.addresses.empty()) return !api_listens_at(settings, self.addresses.front().address);
     auto const own = net::advertised_addresses(settings.bind);
-    return own && !own->empty() && own->front().address != settings.api_bind;
+    return own && !own->empty() && !api_listens_at(settings, own->front().address);
+}
+
+std::vector<std::string> api_notes(run_settings const& settings) {
+    std::vector<std::string> notes;
+    if (settings.api_port != 0 && !settings.api_bind && !api_listens_at(settings, settings.bind))
+        notes.emplace_back("the API listens only on loopback; remote clients need --api-bind or --metrics-port; "
+                           "see upgrade step \"API address\"");
+    if (!settings.api_token.empty())
+        notes.emplace_back("local clients and Prometheus need the API token too; see upgrade step \"API token\"");
+    return notes;
+}
+
+void answer_status_queries(net::node_base& node) {
+    (void)node.on_message(keys_query, [&node](gossip::incoming const& query) {
+        if (!query.is_request()) return;
+        std::string ids;
+        for (std::uint32_t const id : node.key_ids()) {
+            std::array<std::byte, sizeof id> bytes{};
+            store_big(bytes.data(), id);
+            ids.append(ids.empty() ? "" : " ").append(to_hex(bytes));
+        }
+        (void)node.respond(query.what.request, as_bytes(ids.empty() ? std::string{"none"} : ids));
+    });
+    (void)node.on_message(round_trip_query, [&node](gossip::incoming const& query) {
+        if (!query.is_request()) return;
+        auto const id = node_id::parse(query.text());
+        auto const member = id ? node.find(*id) : std::nullopt;
+        std::string microseconds;
+        if (member && member->round_trip)
+            microseconds = std::to_string(*member->round_trip / std::chrono::microseconds{1});
+        (void)node.respond(query.what.request, as_bytes(microseconds));
+    });
 }
 
 void complete(net::node_health& health, net::node_base const& node, run_settings const& settings) {

@@ -59,7 +59,7 @@ PEERKIT_DECL bool same_secret(std::string_view one, std::string_view other) noex
 
 inline api_refusal other_name(http_request const& request) {
     return {403, "the URL calls this machine " + in_quotes(request.header("host")) +
-                     "; write localhost or an address of this machine there, or send the token of this node"};
+                     "; write localhost or an address of this machine there, or give the node a token"};
 }
 
 } // namespace detail
@@ -69,12 +69,16 @@ inline api_refusal other_name(http_request const& request) {
 /// that it asks for.
 class api_guard {
 public:
-    /// Clients with this token in `Authorization: Bearer TOKEN` may do everything from anywhere. Empty: there is none.
+    /// If set, it alone grants access: clients send it as `Authorization: Bearer TOKEN`, wherever they are.
     std::string token{};
     bool all_may_read = false;
     /// Requests from these addresses are those of other machines, whatever their headers say.
     std::vector<ip_prefix> proxies{};
+    bool listens_on_loopback = false;
 
+    /// The check that every request must pass. Returns nothing if the client may read the cluster's state.
+    [[nodiscard]] PEERKIT_DECL std::optional<api_refusal> refuse_access(http_request const& request,
+                                                                        api_client const& client) const;
     /// Returns nothing if the request may change the node.
     [[nodiscard]] PEERKIT_DECL std::optional<api_refusal> refuse_change(http_request const& request,
                                                                         api_client const& client) const;
@@ -85,10 +89,7 @@ public:
 private:
     enum class credentials : std::uint8_t { none, right, wrong };
     [[nodiscard]] PEERKIT_DECL credentials credentials_of(http_request const& request) const noexcept;
-    [[nodiscard]] api_refusal wrong_token() const {
-        return {401, token.empty() ? "this node has no token; start it with --api-token-file (api_options::token)"
-                                   : "this is not the token of this node"};
-    }
+    [[nodiscard]] PEERKIT_DECL api_refusal refuse_credentials(credentials shown) const;
     /// Whether a proxy brings the request, which may be that of another machine.
     [[nodiscard]] bool is_proxied(http_request const& request, ip_address const& from) const noexcept {
         return is_in(proxies, from) || was_forwarded(request.headers);

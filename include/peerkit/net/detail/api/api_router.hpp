@@ -36,6 +36,10 @@ struct api_call {
     api_client client;
 };
 
+/// Adds the header that asks for the token.
+inline void add_challenge(http_response& response) {
+    response.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"peerkit\"");
+}
 /// An answer in JSON, with the header that its status asks for.
 [[nodiscard]] PEERKIT_DECL http_response api_document(unsigned status, std::string document);
 /// {"error":"..."}
@@ -59,8 +63,8 @@ enum class api_parameters : std::uint8_t {
     binary, ///< the same, and the path and values may contain any bytes
 };
 
-/// Finds the function that answers a request. Requests with other methods than GET change the node, so `api_guard` has
-/// to permit them.
+/// Finds the function that answers a request, once `api_guard` has permitted it. Requests with other methods than GET
+/// change the node. A refused client does not even learn which routes exist.
 class api_router {
 public:
     using handler = std::function<void(api_call, http_responder)>;
@@ -73,7 +77,20 @@ public:
         std::erase_if(routes_, [&](route const& r) { return r.method == method && r.path == path; });
         routes_.push_back({std::string{method}, std::string{path}, std::move(answer), takes});
     }
-    void set_token(std::string token) noexcept { guard_.token = std::move(token); }
+    /// Adds a GET route that is also called for clients without access. It must consult `refuse_access`.
+    void add_public(std::string_view path, handler answer) {
+        add("GET", path, std::move(answer));
+        routes_.back().is_public = true;
+    }
+    /// Returns whether the token has changed.
+    bool set_token(std::string token) noexcept {
+        guard_.token.swap(token);
+        return guard_.token != token;
+    }
+    /// Returns nothing if the client may read the cluster's state.
+    [[nodiscard]] std::optional<api_refusal> refuse_access(api_call const& call) const {
+        return guard_.refuse_access(call.request, call.client);
+    }
     /// Returns nothing if the client may read entries, messages and log lines.
     [[nodiscard]] std::optional<api_refusal> refuse_reading(api_call const& call) const {
         return guard_.refuse_reading(call.request, call.client);
@@ -87,6 +104,7 @@ private:
         std::string path;
         handler answer;
         api_parameters takes = api_parameters::none;
+        bool is_public = false;
         [[nodiscard]] bool has_below() const noexcept { return path.size() > 1 && path.ends_with('/'); }
         /// A change to "/things/" probably lacks a name, so it must not reach "/things".
         [[nodiscard]] bool matches(request_target const& asked, bool only_reads) const noexcept {

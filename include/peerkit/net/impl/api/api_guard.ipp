@@ -42,7 +42,29 @@ PEERKIT_DECL bool same_secret(std::string_view one, std::string_view other) noex
     return difference == 0;
 }
 
+/// Whether a web page could have pointed this `Host` at our machine. Browsers always send the header.
+[[nodiscard]] inline bool may_be_rebound(std::string_view host) {
+    auto const named = endpoint::parse(host, 80);
+    return !host.empty() && (!named || named->is_host_name()) && !names_this_machine(host);
+}
+
 } // namespace detail
+
+PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_access(http_request const& request,
+                                                                 api_client const& client) const {
+    if (all_may_read) return std::nullopt;
+    if (!token.empty()) {
+        credentials const shown = credentials_of(request);
+        return shown == credentials::right ? std::nullopt : std::optional{refuse_credentials(shown)};
+    }
+    // A page can add forwarding headers itself, so only a declared proxy may bring other names to loopback.
+    bool const is_direct = listens_on_loopback && client.from.is_loopback() && !is_in(proxies, client.from);
+    bool const is_read = request.method == "GET" || request.method == "HEAD";
+    if (!is_direct || !is_read || !detail::may_be_rebound(request.header("host"))) return std::nullopt;
+    api_refusal refusal = detail::other_name(request);
+    refusal.why += "; see upgrade step \"API host names\"";
+    return refusal;
+}
 
 PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_change(http_request const& request,
                                                                  api_client const& client) const {
@@ -51,12 +73,12 @@ PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_change(http_request co
         return api_refusal{403, "cross-origin requests may not change this node"};
     credentials const shown = credentials_of(request);
     if (shown == credentials::right) return std::nullopt;
-    if (shown == credentials::wrong) return wrong_token();
+    if (shown == credentials::wrong || !token.empty()) return refuse_credentials(shown);
     // Some port forwarders of containers send all requests from the container's own address: that one does not
     // count.
     if (!client.is_on_loopback() || is_proxied(request, client.from))
-        return api_refusal{403, "changes are accepted only from this machine (127.0.0.1 or [::1]), or with "
-                                "this node's API token"};
+        return api_refusal{403, "changes are accepted only from this machine (127.0.0.1 or [::1]), unless "
+                                "the node has an API token (--api-token-file)"};
     // Browsers send the origin with every request that changes something. Other programs may use any name.
     if (!request.header("origin").empty() && !detail::names_this_machine(request.header("host")))
         return detail::other_name(request);
@@ -67,17 +89,26 @@ PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_reading(http_request c
                                                                   api_client const& client) const {
     credentials const shown = all_may_read ? credentials::right : credentials_of(request);
     if (shown == credentials::right) return std::nullopt;
+    if (!token.empty()) return refuse_credentials(shown);
     if (!detail::has_own_origin(request))
         return api_refusal{403, "cross-origin requests may not read entries, messages or log lines"};
     // A client that uses another address of its own machine comes from that address.
     bool const local = client.is_on_loopback() || client.from == client.called;
     if (!local || is_proxied(request, client.from)) {
-        if (shown == credentials::wrong) return wrong_token();
-        return api_refusal{403, "this node shows entries, messages and log lines to clients on its own machine, and to "
-                                "others with its token; --api-read all (api_readers::all) shows them to every client"};
+        if (shown == credentials::wrong) return refuse_credentials(shown);
+        return api_refusal{403,
+                           "without --api-token-file, this node shows entries, messages and log lines only to "
+                           "clients on its own machine; --api-read all (api_readers::all) shows them to every client"};
     }
     if (!detail::names_this_machine(request.header("host"))) return detail::other_name(request);
     return std::nullopt;
+}
+
+PEERKIT_DECL api_refusal api_guard::refuse_credentials(credentials shown) const {
+    if (token.empty()) return {401, "this node has no token; start it with --api-token-file (api_options::token)"};
+    if (shown == credentials::wrong) return {401, "this is not the token of this node"};
+    return {401, "this node requires its API token from every client; send it as a bearer token, or set "
+                 "PEERKIT_API_TOKEN_FILE for commands; see upgrade step \"API token\""};
 }
 
 PEERKIT_DECL api_guard::credentials api_guard::credentials_of(http_request const& request) const noexcept {

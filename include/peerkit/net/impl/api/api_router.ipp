@@ -13,7 +13,7 @@ namespace net {
 PEERKIT_DECL http_response api_document(unsigned status, std::string document) {
     if (!document.ends_with('\n')) document += '\n';
     http_response made{status, "application/json", {}, std::move(document)};
-    if (status == 401) made.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"peerkit\"");
+    if (status == 401) add_challenge(made);
     return made;
 }
 
@@ -22,11 +22,18 @@ PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& fr
         return r.takes == api_parameters::binary && request.target.starts_with(r.path);
     });
     auto target = is_binary ? request_target::parse_binary(request.target) : request_target::parse(request.target);
+    std::string_view const method = request.method == "HEAD" ? "GET" : std::string_view{request.method};
+    api_client const client{from.address, to.called().address};
+    bool const is_public = target && method == "GET" && std::ranges::any_of(routes_, [&](route const& r) {
+                               return r.is_public && r.matches(*target, true);
+                           });
+    if (!is_public) {
+        if (auto const no = guard_.refuse_access(request, client)) return to(api_error(no->status, no->why));
+    }
     if (!target) {
         unsigned const status = request.target.size() > request_target::max_size ? 414 : 400;
         return to(api_error(status, explain("the query", request.target, target.error())));
     }
-    std::string_view const method = request.method == "HEAD" ? "GET" : std::string_view{request.method};
     std::string allowed;
     for (route const& r : routes_) {
         if (!r.matches(*target, method == "GET")) continue;
@@ -34,7 +41,6 @@ PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& fr
             (allowed += allowed.empty() ? "" : ", ") += r.method == "GET" ? "GET, HEAD" : r.method;
             continue;
         }
-        api_client const client{from.address, to.called().address};
         if (method != "GET") {
             if (auto const no = guard_.refuse_change(request, client)) return to(api_error(no->status, no->why));
             std::string_view const coding = request.header("content-encoding");

@@ -208,7 +208,8 @@ PEERKIT_DECL void data_routes::list_or_watch(attached_map const& map, api_call c
         return streams_.add(std::move(feed), call.request, std::move(to));
     }
     if (snapshot) from.refuse("snapshot", "add watch=yes");
-    data::list_options page{static_cast<std::size_t>(from.number("limit", 1, 1'000'000'000).value_or(100))};
+    data::list_options page;
+    if (auto const limit = from.number("limit", 1, 1'000'000'000)) page.most = static_cast<std::size_t>(*limit);
     if (auto const after = from.verbatim("after")) page.after.emplace(*after);
     bool const keys_only = from.flag("keys_only");
     if (auto const fault = from.finish()) return to(api_error(400, fault->why));

@@ -23,20 +23,27 @@ public:
 
     void add(json_writer element) { text_.append(std::exchange(separator_, ",")).append(std::move(element).text()); }
     [[nodiscard]] bool is_full() const noexcept { return text_.size() >= paged_response::page_bytes; }
+    void mark_truncated() noexcept { ending_ = R"(],"more":true})"; }
     void write_to(paged_response& response, bool is_last) {
-        if (is_last) text_ += "]}";
+        if (is_last) text_ += ending_;
         response.write(std::exchange(text_, {}), is_last);
     }
 
 private:
     std::string text_;
     char const* separator_ = "";
+    char const* ending_ = "]}";
 };
 
-/// Returns whether the listing is complete.
+/// Returns whether the listing is complete. `page` may have one key beyond the limit, which shows that there are more.
 [[nodiscard]] inline bool add_page(map_listing& listing, partitioned_map::values const& page, paged_array& out) {
     std::size_t size = 0;
     for (auto const& [key, value] : page) {
+        if (listing.remaining.most == 0) {
+            out.mark_truncated();
+            return true;
+        }
+        --listing.remaining.most;
         size += key.size() + value.size();
         json_writer element;
         write_text_or_base64(element.open('{'), "key", key);
@@ -44,8 +51,8 @@ private:
         out.add(std::move(element.close('}')));
     }
     if (size < paged_response::page_bytes) return true;
-    listing.remaining = {listing.remaining.most - page.size(), page.back().first};
-    return listing.remaining.most == 0;
+    listing.remaining.after = page.back().first;
+    return false;
 }
 
 PEERKIT_DECL void send_listing(map_listing listing, http_responder to) {
@@ -56,7 +63,9 @@ PEERKIT_DECL void send_listing(map_listing listing, http_responder to) {
             if (!page) return response->fail(data_refusal(page.error()));
             out.write_to(*response, add_page(listing, *page, out));
         };
-        listing.map.list(listing.prefix, listing.remaining, paged_response::page_bytes, on_listed);
+        data::list_options wanted = listing.remaining;
+        if (wanted.most != data::list_options{}.most) ++wanted.most;
+        listing.map.list(listing.prefix, std::move(wanted), paged_response::page_bytes, on_listed);
     };
     paged_response::start(std::move(to), std::move(next_page));
 }

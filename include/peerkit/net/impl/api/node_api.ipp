@@ -10,6 +10,7 @@
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/metrics_writer.hpp>
 #include <peerkit/core/name_list.hpp>
+#include <peerkit/net/detail/api/api_listeners.hpp>
 #include <peerkit/net/detail/api/api_router.hpp>
 #include <peerkit/net/detail/api/data_routes.hpp>
 #include <peerkit/net/detail/api/event_followers.hpp>
@@ -48,8 +49,9 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     static constexpr std::chrono::seconds sample_every{5};
     static constexpr std::size_t most_samples = 720; ///< an hour
 
-    state(http_server server, api_guard guard, std::size_t most_followers, asio::any_io_executor const& executor)
-        : http{std::move(server)}, routes{std::move(guard)}, held{routes, most_followers},
+    state(std::vector<http_server> listeners, api_guard guard, std::size_t most_followers,
+          asio::any_io_executor const& executor)
+        : servers(std::move(listeners)), routes{std::move(guard)}, held{routes, most_followers},
           followers{most_followers, static_cast<std::uint64_t>(detail::wall_clock_ms())}, sampler{executor} {}
 
     [[nodiscard]] node_base& node() const noexcept { return **served; }
@@ -65,14 +67,32 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             method, path, [answer = std::move(answer)](api_call const& call, http_responder to) { to(answer(call)); },
             takes);
     }
-    void add_metrics() {
-        on("GET", "/ready", [this](api_call const&) {
+    /// Tells a liveness or readiness probe the verdict and nothing else.
+    [[nodiscard]] static http_response verdict(bool is_good, char const* document,
+                                               std::optional<api_refusal> const& refusal) {
+        http_response response = api_document(is_good ? 200 : 503, document);
+        if (refusal && refusal->status == 401) add_challenge(response); // the token would have shown more
+        return response;
+    }
+    void add_probes() {
+        routes.add_public("/health", [this](api_call const& call, http_responder to) {
+            node_health const now = health();
+            if (auto const no = routes.refuse_access(call); no || only_metrics)
+                return to(verdict(now.well, now.well ? R"({"status":"ok"})" : R"({"status":"leaving"})", no));
+            to(api_document(now.well ? 200 : 503, to_json(now)));
+        });
+        routes.add_public("/ready", [this](api_call const& call, http_responder to) {
             node_health now = health();
             if (!now.well) now.hindrances.insert(now.hindrances.begin(), "this node is leaving the cluster");
-            return api_document(now.hindrances.empty() ? 200 : 503, readiness_json(now));
+            bool const is_ready = now.hindrances.empty();
+            if (auto const no = routes.refuse_access(call))
+                return to(verdict(is_ready, is_ready ? R"({"ready":true})" : R"({"ready":false})", no));
+            to(api_document(is_ready ? 200 : 503, readiness_json(now)));
         });
+    }
+    void add_metrics() {
         on("GET", "/keys", [this](api_call const&) { return json(keys()); });
-        on("GET", "/sd", [this](api_call const&) { return json(scrape_targets(node().members())); });
+        on("GET", "/sd", [this](api_call const& call) { return json(targets(call)); });
         on("GET", "/metrics", [this](api_call const& call) {
             std::string_view const accept = call.request.header("accept");
             metrics_format const format = accepted_metrics(accept);
@@ -83,20 +103,18 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         });
     }
     void add_reading() {
-        on("GET", "/", [](api_call const&) {
-            return http_response{
-                200,
+        // The page holds no data, and a browser needs it to ask for the token.
+        routes.add_public("/", [this](api_call const& call, http_responder to) {
+            if (auto const no = routes.refuse_access(call); no && no->status != 401)
+                return to(api_error(no->status, no->why));
+            to({200,
                 "text/html; charset=utf-8",
                 {{"Content-Security-Policy",
                   "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline'; style-src "
                   "'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors "
                   "'none'"},
                  {"Cache-Control", "no-cache"}},
-                node_page()};
-        });
-        on("GET", "/health", [this](api_call const&) {
-            node_health const now = health();
-            return api_document(now.well ? 200 : 503, to_json(now));
+                node_page()});
         });
         on("GET", "/members", [this](api_call const& call) { return members(call); }, api_parameters::own);
         on("GET", "/services", [this](api_call const& call) { return services(call); }, api_parameters::own);
@@ -248,6 +266,16 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         detail::send_entries(served, member ? std::vector{member} : node().ids({.departed = true}), prefix,
                              std::move(to));
     }
+    /// If this node announces no port, it lists itself where the client has just reached it.
+    [[nodiscard]] std::string targets(api_call const& call) const {
+        std::vector<member_info> all = node().members();
+        for (member_info& member : all) {
+            if (!member.is_self || member.about.api_port != 0) continue;
+            member.endpoint.address = call.client.called;
+            member.about.api_port = servers.front().port();
+        }
+        return scrape_targets(all);
+    }
     [[nodiscard]] std::string probes() const {
         json_writer out;
         out.open('{').key("order").open('[');
@@ -340,7 +368,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         });
     }
 
-    http_server http;
+    std::vector<http_server> servers; ///< all on the same port
     api_router routes;
     detail::data_routes held;
     event_followers followers;
@@ -359,18 +387,18 @@ PEERKIT_DECL std::string error_json(std::string_view why) { return error_documen
 PEERKIT_DECL result<node_api> node_api::listen(asio::any_io_executor const& executor, api_options options) {
     http_server_options http;
     http.address = options.address;
-    http.port = options.port;
-    http.ports = options.ports;
     http.proxies = options.proxies;
     // So many clients that follow from one address leave places for others there.
     http.connections_per_source = options.followers + 256;
     http.connections = 2 * http.connections_per_source;
     http.refusal = [](unsigned status, std::string_view why) { return api_error(status, why); };
-    auto server = http_server::listen(executor, std::move(http));
-    if (!server) return fail(server.error());
-    api_guard guard{std::move(options.token), options.readers == api_readers::all, std::move(options.proxies)};
-    auto made = std::make_shared<state>(std::move(*server), std::move(guard), options.followers, executor);
+    auto servers = detail::open_api_listeners(executor, std::move(http), options.port);
+    if (!servers) return fail(servers.error());
+    api_guard guard{std::move(options.token), options.readers == api_readers::all, std::move(options.proxies),
+                    !options.address || options.address.is_loopback()};
+    auto made = std::make_shared<state>(std::move(*servers), std::move(guard), options.followers, executor);
     made->only_metrics = options.only_metrics;
+    made->add_probes();
     made->add_metrics();
     if (!options.only_metrics) {
         made->add_reading();
@@ -389,7 +417,7 @@ PEERKIT_DECL node_api::~node_api() {
     if (state_) stop();
 }
 
-PEERKIT_DECL std::uint16_t node_api::port() const { return state_->http.port(); }
+PEERKIT_DECL std::uint16_t node_api::port() const { return state_->servers.front().port(); }
 
 PEERKIT_DECL void node_api::serve(node_base& of) {
     *state_->served = of.ref();
@@ -397,13 +425,14 @@ PEERKIT_DECL void node_api::serve(node_base& of) {
         detail::spawn_task(of.executor(), state::follow(state_, of.events()), [](std::exception_ptr const&) {});
         state_->sample_in(std::chrono::seconds{1});
     }
-    state_->http.serve(
-        [weak = std::weak_ptr{state_}](http_request request, ip_endpoint const& from, http_responder to) {
-            auto const self = weak.lock();
-            if (!self) return;
-            if (!*self->served) return to(api_error(503, error{net_error::stopped}.message()));
-            self->routes.answer(std::move(request), from, std::move(to));
-        });
+    auto const answer = [weak = std::weak_ptr{state_}](http_request request, ip_endpoint const& from,
+                                                       http_responder to) {
+        auto const self = weak.lock();
+        if (!self) return;
+        if (!*self->served) return to(api_error(503, error{net_error::stopped}.message()));
+        self->routes.answer(std::move(request), from, std::move(to));
+    };
+    for (http_server& server : state_->servers) server.serve(answer);
 }
 
 PEERKIT_DECL void node_api::stop() {
@@ -411,7 +440,7 @@ PEERKIT_DECL void node_api::stop() {
     state_->sampler.cancel();
     state_->followers.clear();
     state_->held.stop();
-    state_->http.stop();
+    for (http_server& server : state_->servers) server.stop();
 }
 
 PEERKIT_DECL void node_api::add(std::string_view method, std::string_view path, route answer) {
@@ -444,7 +473,11 @@ PEERKIT_DECL void node_api::attach(std::string_view name, partitioned_map& map) 
 PEERKIT_DECL void node_api::on_health(std::function<void(node_health&)> complete) {
     state_->complete = std::move(complete);
 }
-PEERKIT_DECL void node_api::set_token(std::string token) { state_->routes.set_token(std::move(token)); }
+PEERKIT_DECL void node_api::set_token(std::string token) {
+    if (!state_->routes.set_token(std::move(token))) return;
+    state_->followers.clear();
+    state_->held.stop();
+}
 PEERKIT_DECL void node_api::publish(std::string_view kind, std::string_view json) {
     state_->followers.publish(kind, json, event_audience::readers);
 }

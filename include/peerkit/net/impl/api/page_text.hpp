@@ -52,7 +52,7 @@ h2, h3 { font-size: 14px; font-weight: 650; margin: 0; }
 small { font-size: 12px; color: var(--dim); }
 button, input, select { font: inherit; color: inherit; }
 button { background: none; border: 0; padding: 0; cursor: pointer; text-align: inherit; }
-input, select, #copy {
+input, select, #copy, #unlock {
   font-size: 13px; background: var(--card); border: 1px solid var(--edge); border-radius: 6px; padding: 4px 10px;
   min-width: 0;
 }
@@ -119,8 +119,10 @@ body.lost { background: repeating-linear-gradient(135deg, var(--back) 0 12px, va
 .scroll { overflow: auto; max-height: 360px; }
 .empty { padding: 26px 16px; color: var(--dim); text-align: center; }
 .hint { padding: 9px 16px; color: var(--dim); border-bottom: 1px solid var(--line); }
-#lone { padding: 18px; gap: 8px; }
-#lone p { margin: 0; color: var(--dim); }
+#lone, #login { padding: 18px; gap: 8px; }
+#login div { display: flex; gap: 8px; }
+#unlock { flex: none; }
+#lone p, #login p { margin: 0; color: var(--dim); }
 .command {
   display: flex; align-items: center; gap: 12px; padding: 10px 14px; border-radius: 8px; background: var(--soft);
 }
@@ -245,6 +247,12 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
       <ul id="details"></ul></div>
   </div>
   <div class="spoken" id="spoken" role="status"></div>
+  <form class="card" id="login" hidden>
+    <h2><label for="token">API token</label></h2>
+    <div><input type="password" id="token" autocomplete="current-password" required pattern="\s*[!-~]+\s*"
+      aria-describedby="token-help"><button id="unlock">Sign in</button></div>
+    <p id="token-help">Enter the first line of the node's --api-token-file. It is kept until you close this tab.</p>
+  </form>
   <section class="card" id="lone" aria-labelledby="h-lone" hidden>
     <h2 id="h-lone">Start a second node</h2>
     <div class="command"><code id="command"></code><button id="copy">Copy</button></div>
@@ -299,14 +307,14 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
     </section>
     <div class="pair">
       <section class="card" aria-labelledby="h-ring">
-        <div class="head"><h2 id="h-ring">Probe ring</h2><span class="dim end" id="ring-note"></span>
+)page",
+R"page(        <div class="head"><h2 id="h-ring">Probe ring</h2><span class="dim end" id="ring-note"></span>
           <label class="dim" id="grouping" hidden>Group by <select id="group"></select></label></div>
         <div class="ring"><svg id="ring" role="img"
           aria-label="The members of the table on a circle, with arrows to the members that they probe"></svg></div>
       </section>
       <section class="card" aria-labelledby="h-charts">
-)page",
-R"page(        <div class="head"><h2 id="h-charts">History</h2><span class="dim end">as this node sees it</span></div>
+        <div class="head"><h2 id="h-charts">History</h2><span class="dim end">as this node sees it</span></div>
         <div id="charts"></div>
       </section>
     </div>
@@ -394,6 +402,7 @@ let members = new Map(); // by id, in the order of their names
 let order = [], samples = [], chosen = '';
 const link = {
   lost: false,
+  locked: '', // why the page is asking for the token
   changed: true, // an event has made the members out of date
   history: false, // the node has sent its past samples
   asked: 0, // when the running read began; 0 if there is none
@@ -408,8 +417,44 @@ const labelOf = (m, key) => (Object.hasOwn(m.labels, key) ? m.labels[key] : unde
 /** Durations stop growing when the connection is lost: the page does not know what has happened since. */
 const age = since => span((link.lost ? link.answered : Date.now()) - since);
 
+/** Browsers that block storage throw on access; the token then lasts until the page is reloaded. */
+const stored = use => {
+  try {
+    return use(sessionStorage);
+  } catch {
+    return null;
+  }
+};
+let token = stored(storage => storage.getItem('peerkit-token'));
+async function request(path, signal, headers = {}) {
+  const sent = token;
+  if (sent) headers.Authorization = 'Bearer ' + sent;
+  const answer = await fetch(path, { cache: 'no-store', signal, headers });
+  // `health` also has this header if it leaves out its details.
+  if (!answer.headers.get('WWW-Authenticate')?.includes('Bearer realm="peerkit"')) return answer;
+  if (sent === token) lock();
+  throw new Error();
+}
+function lock() {
+  if (link.locked) return;
+  link.locked = token ? 'The node does not accept this token' : 'This node requires its API token';
+  token = null;
+  stored(storage => storage.removeItem('peerkit-token'));
+  stream?.abort();
+  showAll();
+  $('token').focus();
+}
+$('login').onsubmit = e => {
+  e.preventDefault();
+  token = $('token').value.trim();
+  $('token').value = '';
+  stored(storage => storage.setItem('peerkit-token', token));
+  Object.assign(link, { locked: '', changed: true, ended: 0 });
+  follow();
+  watch();
+};
 async function get(path) {
-  const answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(20000) });
+  const answer = await request(path, AbortSignal.timeout(20000));
   // `health` answers 503 while the node leaves.
   if (!answer.ok && !(answer.status === 503 && path === 'health'))
     throw Object.assign(new Error(), { status: answer.status });
@@ -477,53 +522,67 @@ async function read() {
   link.asked = 0;
 }
 function lose() {
-  if (link.lost) return;
+  if (link.lost || link.locked) return;
   link.lost = true;
   showAll();
 }
 /** A node that hangs closes no connection, so the page asks it regularly and limits the time for the answer. */
 function watch() {
+  if (link.locked) return;
   const now = Date.now(), idle = Math.abs(now - link.ended);
   // The second condition is true after the computer has slept.
   if ((link.asked && now - link.asked > 3000 + members.size) || (node && now - link.answered > 12000 + 3 * link.pause))
     lose();
   if (!link.asked && idle >= link.pause + (link.changed || link.lost ? 0 : 1500)) read();
 }
-let source = null, lastEvent = [];
-function follow() {
-  source?.close();
-  source = new EventSource('events');
-  link.streamed = Date.now();
-  readHistory().catch(() => {});
-  source.onopen = () => {
-    $('hidden').hidden = true;
-  };
-  source.onerror = () => {
-    if (source.readyState === EventSource.CLOSED) hint('The event stream is disconnected. Retrying.');
-    link.changed = true;
-  };
-  const on = (name, handle) =>
-    source.addEventListener(name, e => {
-      link.streamed = Date.now();
-      if (name !== 'sample' && name !== 'hidden') {
-        const [run, number] = e.lastEventId.split('-');
-        if (run === lastEvent[0] && +number <= lastEvent[1]) return;
-        lastEvent = [run, +number];
-      }
-      handle(JSON.parse(e.data));
-      watch(); // the timers of a tab in the background run only once a minute
-    });
-  on('event', what => {
+let stream = null, lastEvent = [];
+const handlers = {
+  event(what) {
     if (noteEvent(what) || what.event === 'updated' || what.key?.startsWith('peerkit/health/')) link.changed = true;
-  });
-  on('message', m => note({ time: m.time, kind: 'message', text: `${m.topic} from ${m.from}: ${m.payload}` }));
-  on('log', what => note({ time: what.time, kind: what.level, text: what.message, folds: true }));
-  on('hidden', what => hint(what.text));
-  on('sample', sample => {
+  },
+  message: m => note({ time: m.time, kind: 'message', text: `${m.topic} from ${m.from}: ${m.payload}` }),
+  log: what => note({ time: what.time, kind: what.level, text: what.message, folds: true }),
+  hidden: what => hint(what.text),
+  sample(sample) {
     // The clock of the node can go back.
     samples = [...samples.filter(s => s.time_ms < sample.time_ms), sample].slice(-720);
     drawCharts();
-  });
+  },
+};
+function dispatch({ id, event, data }) {
+  if (!Object.hasOwn(handlers, event)) return;
+  link.streamed = Date.now();
+  if (id) {
+    const [run, number] = id.split('-');
+    if (run === lastEvent[0] && +number <= lastEvent[1]) return;
+    lastEvent = [run, +number];
+  }
+  handlers[event](JSON.parse(data));
+  watch(); // the timers of a tab in the background run only once a minute
+}
+/** Reads server-sent events with fetch, because EventSource cannot send the token in a header. */
+async function readEvents(signal, resumes) {
+  const answer = await request('events', signal, resumes ? { 'Last-Event-ID': lastEvent.join('-') } : {});
+  if (!answer.ok) return hint('The event stream is disconnected. Retrying.');
+  $('hidden').hidden = true;
+  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+  for (let rest = '', part; !(part = await reader.read()).done;) {
+    const blocks = (rest + part.value).split('\n\n');
+    rest = blocks.pop();
+    for (const block of blocks)
+      dispatch(Object.fromEntries(block.split('\n').map(line => /^(\w*):? ?(.*)/s.exec(line).slice(1))));
+  }
+}
+async function follow() {
+  stream?.abort();
+  const { signal } = (stream = new AbortController());
+  link.streamed = Date.now();
+  readHistory().catch(() => {});
+  for (let resumes = false; !signal.aborted; resumes = lastEvent.length > 0) {
+    await readEvents(signal, resumes).catch(() => {});
+    if (!signal.aborted) link.changed = true;
+    await new Promise(resolve => setTimeout(resolve, 1000));
+  }
 }
 function hint(text) {
   $('hidden').textContent = text;
@@ -556,6 +615,7 @@ function deadLabel(dead) {
     all.every(([, m]) => m.state === 'dead'))?.[0];
 }
 function assess() {
+  if (link.locked) return { level: 'warn', clauses: [[link.locked]], details: [] };
   if (link.lost) {
     if (!node) return { level: 'lost', clauses: [['No connection to the node', '']], details: [] };
     return {
@@ -578,7 +638,8 @@ function assess() {
     details.push(`It has declared ${listed(dead.map(name))} dead. Check the network of ${node.name} first.`);
   } else if (failed && !dead.length) clauses.push([node.name + ' has been unable to join', ' for ' + timeAlone()]);
   if (dead.length && !(alone && dead.length > 1)) {
-    clauses.push(clause(dead, name, 'more members', 'dead'));
+)page",
+R"page(    clauses.push(clause(dead, name, 'more members', 'dead'));
     const label = deadLabel(dead);
     if (label) details.push(`All members with ${label} are dead. The network may be partitioned.`);
   }
@@ -609,8 +670,7 @@ function assess() {
   if (lone && node.alone) details.push('It has no discovery source, so it waits to be contacted.');
   if (lone) return { level: 'lone', clauses: [[node.name + ' is running and is the only member']], details, lone };
   const served = services.length ? ' and no service is critical' : '';
-)page",
-R"page(  return { level: 'well', clauses: [[`All is well: ${alive.length} members are alive${served}`]], details };
+  return { level: 'well', clauses: [[`All is well: ${alive.length} members are alive${served}`]], details };
 }
 const quoted = word => (/^[\w.:=,/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 function secondNode() {
@@ -623,15 +683,16 @@ function secondNode() {
 }
 const icon = document.querySelector('link[rel=icon]'), plainIcon = icon.href;
 function showSummary() {
-  if (!node && !link.lost) return;
+  if (!node && !link.lost && !link.locked) return;
   const { level, clauses, details, lone } = assess(), timeless = clauses.map(c => c[0]).join('; ');
-  document.body.classList.toggle('lost', link.lost);
+  document.body.classList.toggle('lost', link.lost && !link.locked);
   $('summary').className = 'summary is-' + level;
   write($('sentence'), clauses.map(c => c.join('')).join('; ') + '.');
   write($('spoken'), timeless);
   fill($('details'), details, all => all.map(text => make('li', text)));
-  write($('link'), link.lost ? 'not connected' : 'live');
-  $('link').className = 'state ' + (link.lost ? 'dead' : 'alive');
+  write($('link'), link.locked ? 'locked' : link.lost ? 'not connected' : 'live');
+  $('link').className = 'state ' + (link.locked ? 'left' : link.lost ? 'dead' : 'alive');
+  $('login').hidden = !link.locked;
   const title = `${level === 'well' ? inState('alive').length + ' alive' : timeless} \u00b7 ${$('title').textContent}`;
   if (document.title !== title) document.title = title;
   const tinted = plainIcon.replaceAll('0d9488', { lost: '888888', bad: 'dc2626', warn: 'd97706' }[level] ?? '0d9488');
@@ -642,10 +703,10 @@ function showSummary() {
   $('key-file').hidden = node.open;
 }
 function showAll() {
+  $('cluster').hidden = !node || !!link.locked;
   if (node) {
     write($('title'), node.network || 'peerkit');
     write($('about'), 'seen by ' + node.name + (node.open ? ', open network' : ''));
-    $('cluster').hidden = false;
     showMembers();
     showMaps();
     showFound();
@@ -881,7 +942,8 @@ function noteEvent(what) {
 /** An event that `folds` replaces an earlier one with the same text, and counts it. */
 function note(event) {
   const at = event.folds ? events.findIndex(e => e.kind === event.kind && e.text === event.text) : -1;
-  const before = at < 0 ? null : events.splice(at, 1)[0], time = Date.parse(event.time);
+)page",
+R"page(  const before = at < 0 ? null : events.splice(at, 1)[0], time = Date.parse(event.time);
   events.unshift({ ...event, time, first: before?.first ?? time, times: (before?.times ?? 0) + 1 });
   events.length = Math.min(events.length, 1000);
   if (![...$('kind').options].some(o => o.value === event.kind)) $('kind').add(new Option(event.kind, event.kind));
@@ -934,8 +996,7 @@ function showFound() {
   const isMember = c => [c.id, ...c.addresses].some(one => known.has(one));
   const rank = c => Object.keys(outcomes).indexOf(c.last);
   const others = node.candidates.filter(c => !isMember(c)).sort((a, b) => rank(a) - rank(b)).slice(0, 100);
-)page",
-R"page(  const found = [...groupBy(node.candidates.filter(isMember).flatMap(c => c.sources.split('+')), name => name)];
+  const found = [...groupBy(node.candidates.filter(isMember).flatMap(c => c.sources.split('+')), name => name)];
   const lines = [
     ...others.map(c => [c.name || c.addresses[0], ...(outcomes[c.last] ?? [c.last, 'left']),
       [c.addresses.filter(a => a !== c.name).join(', '), sources(c), c.why].filter(Boolean).join(' \u00b7 ')]),
@@ -1183,7 +1244,8 @@ function drawChart(chart, from, to, shown) {
   chart.timeAt = px => from + ((px - left) * (to - from)) / (right - left);
   const parts = [], empty = !series.flat().some(Number.isFinite);
   for (const value of [0, half, 2 * half]) {
-    parts.push(shape('path', { d: `M${point(left, y(value))}H${right}`, class: 'grid' }));
+)page",
+R"page(    parts.push(shape('path', { d: `M${point(left, y(value))}H${right}`, class: 'grid' }));
     if (!empty) parts.push(shape('text', { x: left - 8, y: y(value) + 4, class: 'value' },
       value ? chart.unit(value) : '0'));
   }
@@ -1225,8 +1287,7 @@ const drawCharts = soon(() => {
   const from = Math.min(samples[0].time_ms, to - 60000), away = i => Math.abs(samples[i].time_ms - (pointed ?? to));
   const shown = samples.reduce((best, _, i) => (away(i) < away(best) ? i : best), 0);
   write($('h-charts'), 'The last ' + (to - from > 3540000 ? 'hour' : to - from < 120000 ? 'minute' : span(to - from)));
-)page",
-R"page(  for (const chart of charts) drawChart(chart, from, to, shown);
+  for (const chart of charts) drawChart(chart, from, to, shown);
 });
 
 // ---- Start ----

@@ -76,11 +76,12 @@ TEST_CASE("a request through a proxy on this machine is not one of this machine"
 }
 
 TEST_CASE("the address of a proxy that adds no header is none of this machine") {
-    api_guard const guard{.token = "right", .proxies = {*ip_prefix::parse("127.0.0.1")}};
+    api_guard guard{.proxies = {*ip_prefix::parse("127.0.0.1")}};
     auto const from = client("127.0.0.1", "127.0.0.1");
     headers const plain{{"host", "localhost"}}, with{{"host", "localhost"}, {"authorization", "Bearer right"}};
     CHECK(guard.refuse_change(request(plain), from));
     CHECK(guard.refuse_reading(request(plain), from));
+    guard.token = "right";
     CHECK_FALSE(guard.refuse_change(request(with), from));
     CHECK_FALSE(guard.refuse_reading(request(with), from));
 }
@@ -125,11 +126,47 @@ TEST_CASE("a name that a web page can lead to this machine shows nothing of user
 TEST_CASE("another machine reads data of users with the token, or where all clients may") {
     api_guard const guard{.token = "right"}, open{.all_may_read = true};
     headers const host{{"host", "192.0.2.7:8000"}};
-    CHECK(hidden(host, "192.0.2.1", "192.0.2.7", guard) == 403);
+    CHECK(hidden(host, "192.0.2.1", "192.0.2.7") == 403);
+    CHECK(hidden(host, "192.0.2.1", "192.0.2.7", guard) == 401);
     CHECK(hidden({{"authorization", "Bearer right"}}, "192.0.2.1", "192.0.2.7", guard) == 0);
     CHECK(hidden({{"authorization", "Bearer wrong"}}, "192.0.2.1", "192.0.2.7", guard) == 401);
     CHECK(hidden(host, "192.0.2.1", "192.0.2.7", open) == 0);
     CHECK(hidden({{"host", "evil.example"}}, "127.0.0.1", "127.0.0.1", open) == 0);
+}
+
+TEST_CASE("with a token, access depends on nothing else about the client") {
+    for (std::string const from : {"127.0.0.1", "::1", "127.0.0.6", "192.0.2.7"}) {
+        for (std::string const host : {"localhost", "127.0.0.1:8000", "node.example"}) {
+            for (std::string const sent : {"", "Bearer ", "Bearer wrong", "Basic right", "Bearer right"}) {
+                for (bool const all_may_read : {false, true}) {
+                    CAPTURE(from);
+                    CAPTURE(host);
+                    CAPTURE(sent);
+                    api_guard const guard{.token = "right", .all_may_read = all_may_read, .listens_on_loopback = true};
+                    auto const asked = request({{"host", host}, {"authorization", sent}});
+                    bool const has_token = sent == "Bearer right";
+                    CHECK(!guard.refuse_access(asked, client(from, from)) == (has_token || all_may_read));
+                    CHECK(!guard.refuse_reading(asked, client(from, from)) == (has_token || all_may_read));
+                    CHECK(!guard.refuse_change(asked, client(from, from)) == has_token);
+                }
+            }
+        }
+    }
+}
+
+TEST_CASE("on loopback, only a declared proxy may bring a foreign host name") {
+    auto const is_served = [](api_guard const& guard, headers sent) {
+        auto asked = request(std::move(sent));
+        asked.method = "GET";
+        return !guard.refuse_access(asked, client("127.0.0.1", "127.0.0.1"));
+    };
+    api_guard const loopback{.listens_on_loopback = true};
+    for (std::string const host : {"localhost:8000", "[::1]:8000", "192.0.2.99:8000", ""})
+        CHECK(is_served(loopback, {{"host", host}}));
+    headers const foreign{{"host", "node.example:8000"}, {"x-forwarded-for", "192.0.2.1"}};
+    CHECK_FALSE(is_served(loopback, foreign));
+    CHECK(is_served({.proxies = {*ip_prefix::parse("127.0.0.1")}, .listens_on_loopback = true}, foreign));
+    CHECK(is_served({}, foreign));
 }
 
 TEST_CASE("a request that a sidecar brings from another pod is not one of this machine") {

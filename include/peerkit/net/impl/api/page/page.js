@@ -62,6 +62,7 @@ let members = new Map(); // by id, in the order of their names
 let order = [], samples = [], chosen = '';
 const link = {
   lost: false,
+  locked: '', // why the page is asking for the token
   changed: true, // an event has made the members out of date
   history: false, // the node has sent its past samples
   asked: 0, // when the running read began; 0 if there is none
@@ -76,8 +77,44 @@ const labelOf = (m, key) => (Object.hasOwn(m.labels, key) ? m.labels[key] : unde
 /** Durations stop growing when the connection is lost: the page does not know what has happened since. */
 const age = since => span((link.lost ? link.answered : Date.now()) - since);
 
+/** Browsers that block storage throw on access; the token then lasts until the page is reloaded. */
+const stored = use => {
+  try {
+    return use(sessionStorage);
+  } catch {
+    return null;
+  }
+};
+let token = stored(storage => storage.getItem('peerkit-token'));
+async function request(path, signal, headers = {}) {
+  const sent = token;
+  if (sent) headers.Authorization = 'Bearer ' + sent;
+  const answer = await fetch(path, { cache: 'no-store', signal, headers });
+  // `health` also has this header if it leaves out its details.
+  if (!answer.headers.get('WWW-Authenticate')?.includes('Bearer realm="peerkit"')) return answer;
+  if (sent === token) lock();
+  throw new Error();
+}
+function lock() {
+  if (link.locked) return;
+  link.locked = token ? 'The node does not accept this token' : 'This node requires its API token';
+  token = null;
+  stored(storage => storage.removeItem('peerkit-token'));
+  stream?.abort();
+  showAll();
+  $('token').focus();
+}
+$('login').onsubmit = e => {
+  e.preventDefault();
+  token = $('token').value.trim();
+  $('token').value = '';
+  stored(storage => storage.setItem('peerkit-token', token));
+  Object.assign(link, { locked: '', changed: true, ended: 0 });
+  follow();
+  watch();
+};
 async function get(path) {
-  const answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(20000) });
+  const answer = await request(path, AbortSignal.timeout(20000));
   // `health` answers 503 while the node leaves.
   if (!answer.ok && !(answer.status === 503 && path === 'health'))
     throw Object.assign(new Error(), { status: answer.status });
@@ -145,53 +182,67 @@ async function read() {
   link.asked = 0;
 }
 function lose() {
-  if (link.lost) return;
+  if (link.lost || link.locked) return;
   link.lost = true;
   showAll();
 }
 /** A node that hangs closes no connection, so the page asks it regularly and limits the time for the answer. */
 function watch() {
+  if (link.locked) return;
   const now = Date.now(), idle = Math.abs(now - link.ended);
   // The second condition is true after the computer has slept.
   if ((link.asked && now - link.asked > 3000 + members.size) || (node && now - link.answered > 12000 + 3 * link.pause))
     lose();
   if (!link.asked && idle >= link.pause + (link.changed || link.lost ? 0 : 1500)) read();
 }
-let source = null, lastEvent = [];
-function follow() {
-  source?.close();
-  source = new EventSource('events');
-  link.streamed = Date.now();
-  readHistory().catch(() => {});
-  source.onopen = () => {
-    $('hidden').hidden = true;
-  };
-  source.onerror = () => {
-    if (source.readyState === EventSource.CLOSED) hint('The event stream is disconnected. Retrying.');
-    link.changed = true;
-  };
-  const on = (name, handle) =>
-    source.addEventListener(name, e => {
-      link.streamed = Date.now();
-      if (name !== 'sample' && name !== 'hidden') {
-        const [run, number] = e.lastEventId.split('-');
-        if (run === lastEvent[0] && +number <= lastEvent[1]) return;
-        lastEvent = [run, +number];
-      }
-      handle(JSON.parse(e.data));
-      watch(); // the timers of a tab in the background run only once a minute
-    });
-  on('event', what => {
+let stream = null, lastEvent = [];
+const handlers = {
+  event(what) {
     if (noteEvent(what) || what.event === 'updated' || what.key?.startsWith('peerkit/health/')) link.changed = true;
-  });
-  on('message', m => note({ time: m.time, kind: 'message', text: `${m.topic} from ${m.from}: ${m.payload}` }));
-  on('log', what => note({ time: what.time, kind: what.level, text: what.message, folds: true }));
-  on('hidden', what => hint(what.text));
-  on('sample', sample => {
+  },
+  message: m => note({ time: m.time, kind: 'message', text: `${m.topic} from ${m.from}: ${m.payload}` }),
+  log: what => note({ time: what.time, kind: what.level, text: what.message, folds: true }),
+  hidden: what => hint(what.text),
+  sample(sample) {
     // The clock of the node can go back.
     samples = [...samples.filter(s => s.time_ms < sample.time_ms), sample].slice(-720);
     drawCharts();
-  });
+  },
+};
+function dispatch({ id, event, data }) {
+  if (!Object.hasOwn(handlers, event)) return;
+  link.streamed = Date.now();
+  if (id) {
+    const [run, number] = id.split('-');
+    if (run === lastEvent[0] && +number <= lastEvent[1]) return;
+    lastEvent = [run, +number];
+  }
+  handlers[event](JSON.parse(data));
+  watch(); // the timers of a tab in the background run only once a minute
+}
+/** Reads server-sent events with fetch, because EventSource cannot send the token in a header. */
+async function readEvents(signal, resumes) {
+  const answer = await request('events', signal, resumes ? { 'Last-Event-ID': lastEvent.join('-') } : {});
+  if (!answer.ok) return hint('The event stream is disconnected. Retrying.');
+  $('hidden').hidden = true;
+  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+  for (let rest = '', part; !(part = await reader.read()).done;) {
+    const blocks = (rest + part.value).split('\n\n');
+    rest = blocks.pop();
+    for (const block of blocks)
+      dispatch(Object.fromEntries(block.split('\n').map(line => /^(\w*):? ?(.*)/s.exec(line).slice(1))));
+  }
+}
+async function follow() {
+  stream?.abort();
+  const { signal } = (stream = new AbortController());
+  link.streamed = Date.now();
+  readHistory().catch(() => {});
+  for (let resumes = false; !signal.aborted; resumes = lastEvent.length > 0) {
+    await readEvents(signal, resumes).catch(() => {});
+    if (!signal.aborted) link.changed = true;
+    await new Promise(resolve => setTimeout(resolve, 1000));
+  }
 }
 function hint(text) {
   $('hidden').textContent = text;
@@ -224,6 +275,7 @@ function deadLabel(dead) {
     all.every(([, m]) => m.state === 'dead'))?.[0];
 }
 function assess() {
+  if (link.locked) return { level: 'warn', clauses: [[link.locked]], details: [] };
   if (link.lost) {
     if (!node) return { level: 'lost', clauses: [['No connection to the node', '']], details: [] };
     return {
@@ -290,15 +342,16 @@ function secondNode() {
 }
 const icon = document.querySelector('link[rel=icon]'), plainIcon = icon.href;
 function showSummary() {
-  if (!node && !link.lost) return;
+  if (!node && !link.lost && !link.locked) return;
   const { level, clauses, details, lone } = assess(), timeless = clauses.map(c => c[0]).join('; ');
-  document.body.classList.toggle('lost', link.lost);
+  document.body.classList.toggle('lost', link.lost && !link.locked);
   $('summary').className = 'summary is-' + level;
   write($('sentence'), clauses.map(c => c.join('')).join('; ') + '.');
   write($('spoken'), timeless);
   fill($('details'), details, all => all.map(text => make('li', text)));
-  write($('link'), link.lost ? 'not connected' : 'live');
-  $('link').className = 'state ' + (link.lost ? 'dead' : 'alive');
+  write($('link'), link.locked ? 'locked' : link.lost ? 'not connected' : 'live');
+  $('link').className = 'state ' + (link.locked ? 'left' : link.lost ? 'dead' : 'alive');
+  $('login').hidden = !link.locked;
   const title = `${level === 'well' ? inState('alive').length + ' alive' : timeless} \u00b7 ${$('title').textContent}`;
   if (document.title !== title) document.title = title;
   const tinted = plainIcon.replaceAll('0d9488', { lost: '888888', bad: 'dc2626', warn: 'd97706' }[level] ?? '0d9488');
@@ -309,10 +362,10 @@ function showSummary() {
   $('key-file').hidden = node.open;
 }
 function showAll() {
+  $('cluster').hidden = !node || !!link.locked;
   if (node) {
     write($('title'), node.network || 'peerkit');
     write($('about'), 'seen by ' + node.name + (node.open ? ', open network' : ''));
-    $('cluster').hidden = false;
     showMembers();
     showMaps();
     showFound();
