@@ -539,10 +539,11 @@ paths:
         default: { $ref: "#/components/responses/Error" }
 components:
   securitySchemes:
-    token: { type: http, scheme: bearer, description: Needed to make changes or read data from another machine }
+    token: { type: http, scheme: bearer, description: "If the node has a token, required for everything but the dashboard and the bare status of /health and /ready" }
   # The server takes a missing body for an empty one, but generated Go code crashes if an optional body is omitted.
   requestBodies:
-    Bytes: { required: true, content: { application/octet-stream: { schema: { type: string, format: binary } } } }
+    # With `format: binary`, a generated Python client would take a string for the name of a file to upload.
+    Bytes: { description: "Raw bytes, not Base64", required: true, content: { application/octet-stream: { schema: { type: string, format: byte } } } }
     Text: { required: true, content: { text/plain: { schema: { type: string } } } }
   responses:
     Done:
@@ -554,7 +555,7 @@ components:
       content:
         application/json: { schema: { $ref: "#/components/schemas/ServicesChanged" } }
     Error:
-      description: 400 invalid request, 401 wrong token, 403 no access, 404 not found, 409 conflict, 413 too large, 503 retry later, 507 full
+      description: 400 invalid request, 401 missing or wrong token, 403 no access, 404 not found, 409 conflict, 413 too large, 503 retry later, 507 full
       content:
         application/json: { schema: { $ref: "#/components/schemas/Error" } }
   parameters:
@@ -662,7 +663,7 @@ components:
     limit:
       name: limit
       in: query
-      description: The maximum number of keys, 100 by default
+      description: The maximum number of keys; all by default
       schema: { type: integer, format: int64, minimum: 1, maximum: 1000000000 }
     keys_only:
       name: keys_only
@@ -878,7 +879,8 @@ components:
         version: { type: integer, format: int64 }
     Health:
       type: object
-      required: [status, open, uptime_s, counts, refused, memory, members, candidates, troubles]
+      description: A client without the node's token, or of the metrics port, gets only the status.
+      required: [status]
       properties:
         status: { enum: [ok, leaving] }
         id: { $ref: "#/components/schemas/NodeId" }
@@ -960,7 +962,8 @@ components:
         absent: { type: array, items: { $ref: "#/components/schemas/NodeId" } }
     Readiness:
       type: object
-      required: [ready, reasons]
+      description: A client without the node's token gets no reasons.
+      required: [ready]
       properties:
         ready: { type: boolean }
         reasons: { type: array, items: { type: string } }
@@ -1029,6 +1032,7 @@ components:
       required: [values]
       properties:
         values: { type: array, items: { $ref: "#/components/schemas/KeyValue" } }
+        more: { type: boolean, description: Present if the limit left out further keys }
     KeyValue:
       type: object
       properties:

@@ -98,11 +98,3 @@ func expect(got, want any) {
 		panic(fmt.Sprintf("got %#v, want %#v", got, want))
 	}
 }
-
-// file returns a binary request body, which the generator represents as a file.
-func file(content []byte) *os.File {
-	body := must(os.CreateTemp("", "body"))
-	must(io.Copy(body, bytes.NewReader(content)))
-	must(body.Seek(0, io.SeekStart))
-	return body
-}

@@ -42,7 +42,7 @@ func readStatus(api *node.DefaultAPIService, peerID string) {
 }
 
 func describeNode(api *node.DefaultAPIService) {
-	ok(api.SetEntry(ctx, "a/b").Body(file(binary)).Execute())
+	ok(api.SetEntry(ctx, "a/b").Body(string(binary)).Execute())
 	expect(ok(api.ListEntries(ctx).Prefix("a/").Execute()).Entries[0].GetValueBase64(), "/wAK")
 	ok(api.EraseEntry(ctx, "a/b").Execute())
 	ok(api.SetLabel(ctx, "zone").Body("a").Execute())
@@ -60,17 +60,17 @@ func exchangeMessages(api *node.DefaultAPIService) {
 	streamed, events := streaming()
 	ok(api.StreamEvents(streamed).LastEventID("1-1").Execute())
 	events.find(`"event":"lagged"`)
-	ok(api.Broadcast(ctx, "deploy").Body(file([]byte("version 7"))).Execute())
+	ok(api.Broadcast(ctx, "deploy").Body("version 7").Execute())
 	events.find("version 7")
 
 	streamed, messages := streaming()
 	ok(api.Subscribe(streamed).Prefix("a/").Execute())
-	ok(api.Publish(ctx, "a/b").Body(file(binary)).Execute())
+	ok(api.Publish(ctx, "a/b").Body(string(binary)).Execute())
 	expect(next[node.TopicLine](messages).Message.GetPayloadBase64(), "/wAK")
 	expect(ok(api.GetTopicStats(ctx).Execute()).Published, int64(1))
 
 	streamed, responses := streaming()
-	ok(api.Query(streamed, "echo").Name("n1").Timeout(30).Body(file([]byte("hello"))).Execute())
+	ok(api.Query(streamed, "echo").Name("n1").Timeout(30).Body("hello").Execute())
 	expect(next[node.QueryLine](responses).QueryResponse.GetAnswer(), "hello")
 	expect(next[node.QueryLine](responses).QueryTotal.Answered, int64(1))
 }
@@ -81,7 +81,7 @@ func useMap(api *node.DefaultAPIService, name string) {
 	expect(next[node.WatchLine](changes).Synced, node.PtrBool(true))
 
 	key := "a/b?" + string(binary)
-	ok(api.SetValue(ctx, name, key).Ttl(900).Body(file(binary)).Execute())
+	ok(api.SetValue(ctx, name, key).Ttl(900).Body(string(binary)).Execute())
 	expect(next[node.WatchLine](changes).ValueBase64, node.PtrString("/wAK"))
 	expect(must(io.ReadAll(ok(api.GetValue(ctx, name, key).Execute()))), binary)
 	listed := ok(api.ListOrWatch(ctx, name).Prefix("a/").Limit(1).Execute()).Values[0]
@@ -93,7 +93,7 @@ func useMap(api *node.DefaultAPIService, name string) {
 	frame := must(io.ReadAll(ok(api.GetBackupPage(ctx, name).Execute())))[headerSize:]
 	ok(api.EraseValue(ctx, name, key).Execute())
 	expect(refusal(api.GetValue(ctx, name, key).Execute()).(node.Error).Code, node.PtrString("no_such_key"))
-	expect(ok(api.RestoreFrame(ctx, name).Verify(true).Body(file(frame)).Execute()).GetMissing(), int64(1))
+	expect(ok(api.RestoreFrame(ctx, name).Verify(true).Body(string(frame)).Execute()).GetMissing(), int64(1))
 
 	ok(api.AddToCounter(ctx, name, "hits").Body("5000000000").Execute())
 	ok(api.AddToCounter(ctx, name, "hits").Body("1").Execute())
