@@ -26,12 +26,19 @@ if ! [ -f compose.yaml ]; then
 fi
 read_nodes
 
+# get <node number> <path> [<curl option>...]. The token is not an argument, which other users could see.
+get() {
+    local token=${nodes[$1]}/api.token
+    if [ -f "$token" ]; then echo "Authorization: Bearer $(head -n 1 "$token")"; fi |
+        curl --silent --max-time 5 --header @- "${@:3}" "http://${apis[$1]}$2"
+}
+
 status=0
 for i in "${!nodes[@]}"; do
     alive=0
-    if ! health=$(curl --silent --fail --max-time 5 "http://${apis[i]}/health"); then
+    if ! health=$(get "$i" /health --fail); then
         echo "${nodes[i]}: is not well, or does not answer at ${apis[i]}"
-    elif ready=$(curl --silent --max-time 5 "http://${apis[i]}/ready") && [[ $ready != *'"ready":true'* ]]; then
+    elif ready=$(get "$i" /ready) && [[ $ready != *'"ready":true'* ]]; then
         echo "${nodes[i]}: cannot join: $ready"
     else
         [[ $health =~ \"alive\":([0-9]+) ]] && alive=${BASH_REMATCH[1]}

@@ -16,6 +16,7 @@ SCRIPT finds in its environment:
   NODES            names of the nodes: lab01 lab02 lab03
   APIS             addresses of their APIs, in the same order: 127.0.0.1:8001 127.0.0.1:8002 127.0.0.1:8003
   PEERKIT_COMPOSE  the Compose command, which acts on this network: $PEERKIT_COMPOSE kill lab02
+  PEERKIT_API_TOKEN_FILE  the file with the API token, if the discovery is `tailscale`
 
 Exit status: 0 if the nodes found each other and SCRIPT ended with 0. The logs of nodes that are not well are printed.
 PEERKIT_COMPOSE names another command than `docker compose` or `podman-compose`. PEERKIT_NODE names the program that writes the
@@ -94,5 +95,6 @@ until "$here/health.sh" . >health.log 2>&1; do
     sleep 2
 done
 cat health.log
+if [ -f "${nodes[0]}/api.token" ]; then export PEERKIT_API_TOKEN_FILE=$folder/${nodes[0]}/api.token; fi
 cd "$OLDPWD"
 [ -z "$script" ] || NODES="${nodes[*]}" APIS="${apis[*]}" "$script"

@@ -129,7 +129,8 @@ class Daemon(Node):
         demo = self.demo
         command = [
             demo.program, "run", "--name", self.name, "--bind", self.address, "--port", str(demo.gossip_port),
-            "--api-port", str(demo.api_port), "--network", "demo", "--network-key-file", str(demo.key),
+            "--api-bind", self.address, "--api-port", str(demo.api_port),
+            "--network", "demo", "--network-key-file", str(demo.key),
             "--state-dir", str(demo.directory / self.name), "--profile", "local", "--format", "json",
             "--peer-port", str(demo.gossip_port),
         ]  # fmt: skip

@@ -1,6 +1,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Three nodes that find each other through the API server. Make their network key first:
-#   kubectl create secret generic peerkit --from-literal=network.key="$(peerkit-node psk)"
+# Three nodes that find each other through the API server. Make their network key and API token first:
+#   kubectl create secret generic peerkit --from-literal=network.key="$(peerkit-node psk)" \
+#       --from-literal=api.token="$(peerkit-node psk)"
 # They share the map "cache". Drain a pod before you scale it away, because stopping it moves no data:
 #   kubectl exec peerkit-2 -- peerkit-node drain
 apiVersion: v1
@@ -69,7 +70,7 @@ metadata:
 spec:
   serviceName: peerkit
   replicas: 3
-  podManagementPolicy: Parallel # after a full shutdown, the map is unavailable until every pod is back
+  podManagementPolicy: Parallel # no pod is ready by itself, whether it is new or back after a full shutdown
   selector:
     matchLabels:
       app: peerkit
@@ -101,12 +102,10 @@ spec:
             - --map-size=16 # MiB; the volume needs 2.5 times that
             - --map-keep-on-stop # a pod returns with its volume
             - --map-wait-for-return=300 # seconds, enough to reschedule a pod
-            - --api-proxies=$(POD_IP) # a sidecar may bring the requests of other pods from this address
+            - --api-bind=0.0.0.0 # for the probes, and for pods that have the token
           env:
-            - name: POD_IP
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.podIP
+            - name: PEERKIT_API_TOKEN_FILE # read by the node, and by commands under `kubectl exec`
+              value: /keys/api.token
           ports:
             - name: gossip
               containerPort: 9000

@@ -91,6 +91,15 @@ class Nodes(Case):
                 self.assertEqual((read.returncode, read.stderr), (0, ""))
                 self.assertEqual(read.stdout.count("label = "), 3)
 
+    def test_nodes_on_a_tailnet_share_a_private_api_token_that_is_kept(self):
+        tokens = set()
+        for count in (1, 3):
+            self.assertMade({"name": "lab", "discovery": "tailscale", "nodes": [{}] * count})
+            files = list(self.out.glob("*/api.token"))
+            self.assertEqual([stat.S_IMODE(file.stat().st_mode) for file in files], [0o600] * count)
+            tokens |= {file.read_text() for file in files}
+        self.assertEqual(len(tokens), 1)
+
     def test_a_node_announces_its_roles_and_the_health_of_its_services(self):
         gossip, api, closed = free_ports(3)
         checks = [f"web=http://127.0.0.1:{api}/metrics", f"sql=tcp:127.0.0.1:{closed}", "job=command:sh -c 'exit 1 # \"a\"'"]

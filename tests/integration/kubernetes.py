@@ -34,6 +34,7 @@ ACCOUNT = pathlib.Path("/var/run/secrets/kubernetes.io/serviceaccount")
 FULL = os.environ.get("PEERKIT_FULL") == "1"
 INSIDE = "PEERKIT_TEST_INSIDE"
 PATIENCE = 60  # seconds, for the slowest of sanitizers
+TOKEN = "fedcba9876543210" * 4
 PODS = ("192.0.2.11", "192.0.2.12", "192.0.2.13")
 MACHINE = f"""ip link set lo up; for pod in {" ".join(PODS)}; do ip address add $pod dev lo; done
 mount -t tmpfs -o mode=755 tmpfs /run; exec "$0" -B "$@\""""
@@ -78,38 +79,44 @@ class Pods(unittest.TestCase):
                     file.chmod(file.stat().st_mode | 0o660)
             os.chown(folder, 0, group)
             folder.chmod(0o2777 if volume["name"] == "state" else 0o2770)
-        secret = made["/keys"] / "network.key"
-        secret.write_text("0123456789abcdef" * 4)
-        os.chown(secret, 0, group)
-        secret.chmod(0o440)
+        for name, text in (("network.key", "0123456789abcdef" * 4), ("api.token", TOKEN)):
+            secret = made["/keys"] / name
+            secret.write_text(text)
+            os.chown(secret, 0, group)
+            secret.chmod(0o440)
         return made
 
     def start(self, address: str) -> subprocess.Popen:
         context = self.pod["securityContext"]
-        words = [word.replace("$(POD_IP)", address) for word in self.container["args"]]
+        words = [word.replace("0.0.0.0", address) for word in self.container["args"]]  # these pods share one interface
+        variables = self.variables | {one["name"]: one["value"] for one in self.container["env"]}
         for path, folder in self.mount(address).items():
             words = [word.replace(f"={path}", f"={folder}") for word in words]
+            variables = {name: str(folder) + value[len(path) :] if value.startswith(path) else value
+                         for name, value in variables.items()}  # fmt: skip
         user = ["setpriv", f"--reuid={context['runAsUser']}", f"--regid={context['runAsGroup']}", "--clear-groups"]
         clean = {name: value for name, value in os.environ.items() if not name.startswith(("PEERKIT_", "TS_"))}
         with (self.scratch / "log").open("a") as log:
-            node = subprocess.Popen([*user, PROGRAM, *words, "--bind", address, "--name", address], env=clean | self.variables,
+            node = subprocess.Popen([*user, PROGRAM, *words, "--bind", address, "--name", address], env=clean | variables,
                                     cwd=self.scratch, stdout=log, stderr=log)  # fmt: skip
         self.addCleanup(node.wait)
         self.addCleanup(node.kill)
         return node
 
-    def probe(self, address: str, kind: str) -> str:
-        """What the kubelet gets from the path and port of a probe."""
+    def probe(self, address: str, kind: str, **headers: str) -> str:
+        """What the path and port of a probe respond. The kubelet sends no headers."""
         asked = self.container[kind]["httpGet"]
         port = {one["name"]: one["containerPort"] for one in self.container["ports"]}[asked["port"]]
         try:
-            with urllib.request.urlopen(f"http://{address}:{port}{asked['path']}", timeout=10) as answer:
+            request = urllib.request.Request(f"http://{address}:{port}{asked['path']}", headers=headers)
+            with urllib.request.urlopen(request, timeout=10) as answer:
                 return answer.read().decode()
         except urllib.error.URLError as why:
             return str(why)
 
     def until_healthy(self, *pods: str) -> None:
-        self.until(lambda: all(f'"alive":{len(pods)},' in self.probe(address, "livenessProbe") for address in pods))
+        for address in pods:
+            self.until(lambda at=address: f'"alive":{len(pods)},' in self.probe(at, "livenessProbe", Authorization=f"Bearer {TOKEN}"))
 
     def until_ready(self, *pods: str) -> None:
         self.until(lambda: all('"ready":true' in self.probe(address, "readinessProbe") for address in pods))
@@ -144,15 +151,8 @@ class WithScriptedServer(Pods):
         self.check_cold_start()
 
     def test_the_map_survives_a_rollout_a_full_shutdown_and_scaling_in(self):
-        # These pods share one loopback interface, so a token stands in for `kubectl exec`.
-        token = self.scratch / "token"
-        token.write_text("0123456789abcdef" * 2)
-        os.chown(token, self.pod["securityContext"]["runAsUser"], -1)
-        token.chmod(0o400)
-        self.variables["PEERKIT_API_TOKEN_FILE"] = str(token)
-
         def command(*words):
-            arguments = [PROGRAM, *words, "--token-file", token]
+            arguments = [PROGRAM, *words, "--token-file", self.scratch / PODS[0] / "keys/api.token"]
             done = subprocess.run(arguments, capture_output=True, text=True, timeout=PATIENCE)
             self.assertEqual(done.returncode, 0, done.stderr)
             return done.stdout
@@ -187,15 +187,16 @@ class WithScriptedServer(Pods):
         self.until_healthy(PODS[0])
         self.assertEqual((identity.read_text(), identity.stat().st_mode & 0o077), (before, 0))
 
-    def test_a_request_that_a_sidecar_brings_changes_nothing_and_reads_no_entries(self):
+    def test_other_pods_get_only_the_verdicts_of_the_probes_even_through_a_sidecar(self):
         self.start(PODS[0])
         self.until_healthy(PODS[0])
-        for source in ("127.0.0.6", PODS[0]):  # as Istio and Linkerd connect
-            for method, path in (("PUT", "/labels/zone"), ("GET", "/entries")):
+        self.assertEqual(self.probe(PODS[0], "livenessProbe"), '{"status":"ok"}\n')
+        for source in (PODS[1], "127.0.0.6", PODS[0]):  # directly, and as Istio and Linkerd connect
+            for method, path in (("PUT", "/labels/zone"), ("GET", "/entries"), ("GET", "/members")):
                 sidecar = http.client.HTTPConnection(PODS[0], 8000, timeout=10, source_address=(source, 0))
                 self.addCleanup(sidecar.close)
                 sidecar.request(method, path)
-                self.assertEqual(sidecar.getresponse().status, 403)
+                self.assertEqual(sidecar.getresponse().status, 401)
 
 
 class WithRealServer(Pods):

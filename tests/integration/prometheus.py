@@ -119,6 +119,21 @@ class Prometheus(PrometheusCase):
         self.until(lambda: self.query('peerkit_node_members{state="alive"}') == told, "all nodes report three")
         return nodes
 
+    def test_nodes_with_a_token_are_scraped_once_the_authorization_lines_are_uncommented(self):
+        subprocess.run([PROGRAM, "psk", self.where / "net.psk"], check=True, capture_output=True, timeout=PATIENCE)
+        (self.where / "api.token").write_text("the-token-of-this-cluster\n")
+        (self.where / "api.token").chmod(0o600)
+        settings = self.where / "prometheus.yml"
+        nodes = [Node(self.where, number) for number in range(2)]
+        for node in nodes:
+            node.command += ["--api-token-file", self.where / "api.token"]
+            node.start()
+            self.addCleanup(node.kill)
+        text = settings.read_text().replace("# authorization", "authorization")
+        settings.write_text(text.replace("8000/sd", f"{nodes[0].api}/sd\n        refresh_interval: 1s"))
+        self.watch([], nodes[-1].api + 1)
+        self.until(lambda: self.query("up") == {"n0": "1", "n1": "1"}, "both nodes are scraped")
+
     def test_a_node_that_left_raises_no_alert_and_a_dead_one_does(self):
         alerts = self.where / "alerts.yml"
         alerts.write_text(alerts.read_text().replace("for: 1m", "for: 6s"))

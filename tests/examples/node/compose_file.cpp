@@ -90,6 +90,15 @@ TEST_CASE("a node and its Tailscale container share the network of a container t
     CHECK(made.at("/services/lab01-tailscale/cap_add") == R"(["NET_ADMIN"])");
 }
 
+TEST_CASE("the API listens where its published port leads, and needs a token on a tailnet") {
+    network_file const local = network(R"("discovery": "static", "nodes": [{}])");
+    CHECK(setting(local, "api-bind") == texts{"0.0.0.0"});
+    CHECK(setting(local, "api-token-file").empty());
+    CHECK(setting(in_tailnet(), "api-token-file") == texts{"api.token"});
+    CHECK(compose_document{in_tailnet()}.at("/services/lab01/environment/PEERKIT_API_TOKEN_FILE") ==
+          R"("/peerkit/api.token")");
+}
+
 TEST_CASE("a node in a tailnet starts although its first connection to the tailnet fails") {
     compose_document const made{in_tailnet()};
     CHECK(made.at("/services/lab01/depends_on/lab01-tailscale") == R"({"condition":"service_started"})");

@@ -106,6 +106,7 @@ int make_network(compose_settings const& settings, program_settings::reader cons
         write_file(folders[i] + "/.gitignore", "*\n", owner); // keys
         make_keys(folders[i], keys, owner);
     }
+    if (has_api_token(*network)) make_api_tokens(folders, owner);
     write_file(file, compose_file(*network, settings.mode, owner.to_string()), file_owner::current());
     std::printf("%s: %zu node%s. To start, run in that directory: docker compose up --detach --wait\n", folder.c_str(),
                 folders.size(), folders.size() == 1 ? "" : "s");

@@ -68,7 +68,7 @@ std::uint16_t inner_api_port(network_node const& node) { return node.address ? n
 /// How programs in the container reach the API.
 std::string inner_api(network_node const& node) { return "127.0.0.1:" + std::to_string(inner_api_port(node)); }
 
-/// The API has no password, so by default only the machine itself reaches its port.
+/// By default, only the machine itself reaches the API's port.
 void ports(json_writer& out, network_node const& node, bool publish_api = false) {
     out.key("ports").open('[');
     out.value("127.0.0.1:" + std::to_string(node.api_port) + ":" + std::to_string(inner_api_port(node)));
@@ -157,8 +157,11 @@ void write_service(json_writer& out, network_file const& network, network_node c
         out.key("networks").open('{').key("default").open('{');
         list(out, "aliases", {node.name + "." + network.domain}).close('}').close('}');
     }
-    if (inner_api_port(node) != default_api_port)
-        out.key("environment").open('{').field("PEERKIT_API", inner_api(node)).close('}'); // for commands
+    // For commands in the container. Nodes on a tailnet have the default port.
+    if (has_api_token(network))
+        out.key("environment").open('{').field("PEERKIT_API_TOKEN_FILE", "/peerkit/api.token").close('}');
+    else if (inner_api_port(node) != default_api_port)
+        out.key("environment").open('{').field("PEERKIT_API", inner_api(node)).close('}');
     list(out, "entrypoint", {"peerkit-node", "--config", "node.conf"});
     list(out, "volumes", {"./" + node.name + ":/peerkit:z"}); // z: also where SELinux is on
     // Root of a rootless engine is the user that started it, and that owns the keys.
@@ -181,6 +184,8 @@ int highest_number(network_file const& network) {
 }
 
 } // namespace
+
+bool has_api_token(network_file const& network) { return network.discovery == network_discovery::tailscale; }
 
 std::string project_name(network_file const& network, compose_mode mode) {
     return network.name + (mode == compose_mode::production ? "-production" : "-test");
@@ -217,6 +222,8 @@ std::string settings_file(network_file const& network, network_node const& node,
     line("network", network.name);
     line("port", std::to_string(inner_gossip_port(node)));
     line("api-port", std::to_string(inner_api_port(node)));
+    line("api-bind", "0.0.0.0"); // a published port does not lead to the container's loopback interface
+    if (has_api_token(network)) line("api-token-file", "api.token");
     if (node.address) line("advertise", node.address.to_string());
     line("network-key-file", "network.key");
     line("identity-file", "identity.key");

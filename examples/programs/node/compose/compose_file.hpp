@@ -27,6 +27,9 @@ std::string compose_file(network_file const& network, compose_mode mode, std::st
 /// What `peerkit-node --config` reads, in the folder of the node.
 std::string settings_file(network_file const& network, network_node const& node, compose_mode mode);
 
+/// Whether the nodes need an `api.token`. They do on a tailnet, where every machine can reach the containers' ports.
+bool has_api_token(network_file const& network);
+
 } // namespace node_program
 
 #endif

@@ -8,8 +8,10 @@
 #include <peerkit/crypto/key_file.hpp>
 #include <peerkit/sys/directory.hpp>
 
+#include <settings/file.hpp>
 #include <settings/text.hpp>
 
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -115,6 +117,32 @@ void make_keys(std::string const& folder, crypto::network_keys const& keys, file
     give(path, owner);
     if (!keys.other) return;
     if (auto const both = crypto::replace_network_keys(path, keys); !both) refuse_key(path, both.error());
+}
+
+void make_api_tokens(std::vector<std::string> const& folders, file_owner const& owner) {
+    std::string token;
+    std::vector<std::string> missing;
+    for (std::string const& folder : folders) {
+        std::string path = folder + "/api.token";
+        if (!program_settings::is_there(path))
+            missing.push_back(std::move(path));
+        else if (token.empty())
+            token = program_settings::read_secret(path, "--out");
+    }
+    if (token.empty()) {
+        auto const random = crypto::network_key::generate();
+        if (!random) throw refusal{exit_failed, "cannot generate the API token: " + plain_text(random.error())};
+        std::array<char, 2 * crypto::network_key::size> digits{};
+        random->to_hex(digits);
+        token.assign(digits.data(), digits.size());
+    }
+    for (std::string const& path : missing) {
+        write_file(path, token + "\n", owner); // until its mode is set, the private folder protects it
+        std::error_code ec;
+        std::filesystem::permissions(path, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
+                                     ec);
+        if (ec) fail(path, ec.value());
+    }
 }
 
 } // namespace node_program

@@ -38,6 +38,9 @@ peerkit::crypto::network_keys common_keys(std::vector<std::string> const& folder
 /// Makes an identity and writes the network keys, each only if there is none. @throws refusal
 void make_keys(std::string const& folder, peerkit::crypto::network_keys const& keys, file_owner const& owner);
 
+/// Gives each folder that has no `api.token` the first existing token, or a new one. @throws refusal
+void make_api_tokens(std::vector<std::string> const& folders, file_owner const& owner);
+
 } // namespace node_program
 
 #endif
