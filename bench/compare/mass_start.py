@@ -63,6 +63,7 @@ def run_daemons(program: pathlib.Path, key: pathlib.Path, count: int) -> Result:
 
     def start(node: int) -> None:
         flags = ["--name", f"n{node}", "--bind", address(node), "--peers", address(0), "--network-key-file", str(key)]
+        flags += ["--api-bind", address(node)]
         processes.append(subprocess.Popen([program, *flags], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
 
     try:

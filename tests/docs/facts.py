@@ -257,6 +257,7 @@ def routes() -> "list[str]":
     """What a node answers, as `GET /members`."""
     text = read("net/impl/api/node_api.ipp") + read("net/impl/api/data_routes.ipp")
     text += "".join((ROOT / "examples/programs/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp"))
+    text = text.replace("add_public(", 'add("GET", ')
     return [f"{method} {path}" for method, path in re.findall(r'(?:on|add)\(\s*"(\w+)",\s*"(/[^"]*)"', text)]
 
 

@@ -19,6 +19,7 @@ import unittest
 import urllib.request
 
 from harness import skipping
+from harness.ports import unused_port
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node"
 NODES = 20
@@ -58,7 +59,7 @@ def hearsay(dice, count):
 class Node:
     def __init__(self, scratch, key, number, port, peers, by_file):
         command = [PROGRAM, "--bind", "127.0.0.1", "--port", port, "--profile", "local", "--name", f"n{number}"]
-        command += ["--network-key-file", key, "--api-port", random.randrange(20000, 30000)]
+        command += ["--network-key-file", key, "--api-port", unused_port()]
         if by_file:
             file = scratch / f"n{number}.peers"
             file.write_text("".join(f"{peer}\n" for peer in peers))

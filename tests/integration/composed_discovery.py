@@ -77,7 +77,7 @@ class Process(contextlib.AbstractContextManager):
 
 
 def daemon(name, port, strategy, site="london"):
-    return Process(NODE, "--name", name, "--bind", ADDRESS, "--port", port, "--api-port", port + 1,
+    return Process(NODE, "--name", name, "--bind", ADDRESS, "--port", port, "--api-bind", ADDRESS, "--api-port", port + 1,
                    "--network-key-file", "net.key", "--label", f"site={site}", "--format", "json", "--strategy", strategy)
 
 

@@ -127,12 +127,12 @@ class Outsiders(Case):
         self.assertEqual(run.returncode, 2)
         self.assertIn("16", run.stderr)
 
-    def test_a_rebound_host_name_reads_entries_only_with_api_read_all(self):
+    def test_a_rebound_host_name_reads_members_and_entries_only_with_api_read_all(self):
         for readers in "local", "all":
             node = self.network.node(readers, "--api-read", readers)
             node.put("/entries/colour", b"green")
             headers = {"Host": "rebound.example"}
-            self.assertIn(node.id.encode(), node.http("GET", "/members", headers=headers))
+            self.assertEqual(node.id.encode() in node.http("GET", "/members", headers=headers), readers == "all")
             self.assertEqual(b"green" in node.http("GET", "/entries", headers=headers), readers == "all")
 
 

@@ -158,8 +158,8 @@ class Operating(NodeCase):
         with urllib.request.urlopen(f"http://127.0.0.1:{BASE + 9}/sd", timeout=PATIENCE) as answer:
             ports = {one["labels"]["__meta_peerkit_name"]: one["targets"][0].split(":")[1] for one in json.load(answer)}
         self.assertEqual(ports, {"n0": str(self.nodes[0].api), "n2": str(BASE + 9)})
-        self.assertRegex(self.call("keys").stdout, r"n1 +its API is closed to other machines")
-        self.assertIn("run `peerkit-node rtt n0` on its machine", self.call("rtt", "n1", "n0").stderr)
+        self.until(lambda: self.call("keys").returncode == 0, "all members report their keys over the cluster")
+        self.until(lambda: " ms" in self.call("rtt", "n1", "n0").stdout, "n1 reports its RTT over the cluster")
 
     def test_a_node_logs_nothing_while_its_searches_find_the_same(self):
         quiet, talking = self.start(5), self.start(6, "--output", "all")

@@ -6,7 +6,6 @@ import http.server
 import json
 import os
 import pathlib
-import random
 import re
 import resource
 import signal
@@ -21,6 +20,7 @@ import urllib.error
 import urllib.request
 
 from harness import skipping
+from harness.ports import unused_port
 from harness.storage import with_storage
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node"
@@ -45,7 +45,7 @@ class Running:
 
     def __init__(self, *words, profile="local", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, pass_fds=(), **variables):
         command = [PROGRAM, "--profile", profile, *with_storage(words)]
-        usual = {"--bind": "127.0.0.1", "--port": 0, "--api-port": random.randrange(20000, 30000)}
+        usual = {"--bind": "127.0.0.1", "--port": 0, "--api-port": unused_port()}
         for flag in usual.keys() - set(words):
             command += [flag, str(usual[flag])]
         pipes = {"stdin": stdin, "stdout": stdout, "stderr": subprocess.PIPE}
@@ -349,11 +349,11 @@ class Ports(Case):
         for flag in ("--bind", "--api-bind"):
             self.assertRefused(call("--open-network", "--port", "0", flag, "192.0.2.1"), 1, flag, "192.0.2.1")
 
-    def test_a_taken_api_port_becomes_the_next_free_one_which_is_announced(self):
+    def test_a_taken_api_port_is_refused_and_a_free_one_is_announced(self):
         first = self.node("--name", "first")
-        second = self.node("--name", "second", "--api-port", first.api, "--peers", f"127.0.0.1:{first.listen}")
-        self.assertGreater(second.api, first.api)
-        self.assertTrue(any("warning" in line and f"--api-port {first.api} is in use" in line for line in second.log))
+        taken = call("--open-network", "--port", "0", "--api-port", str(first.api))
+        self.assertRefused(taken, 1, f"--api-port {first.api} is in use")
+        second = self.node("--name", "second", "--peers", f"127.0.0.1:{first.listen}")
         until(lambda: "second" in first.states(), "they meet", first, second)
         told = next(m for m in first.health()["members"] if m["name"] == "second")
         self.assertEqual((told["api_port"], told["endpoint"]), (second.api, f"127.0.0.1:{second.listen}"))

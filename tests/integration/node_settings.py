@@ -354,7 +354,7 @@ class Api(Case):
             reloads = [
                 self.run_program(NODE, "reload", "--api", f"127.0.0.1:{port}", "--token-file", secret) for _ in range(2)
             ]
-            members = self.run_program(NODE, "members", "--api", f"127.0.0.1:{port}", "--format", "json")
+            members = self.run_program(NODE, "members", "--api", f"127.0.0.1:{port}", "--format", "json", "--token-file", secret)
             node.kill()
         for ended in reloads:
             self.assertEqual((ended.returncode, ended.stderr), (0, ""))

@@ -19,7 +19,7 @@ class Steering(NodeCase):
         (self.scratch / "token").write_text("a-token-of-the-first-node\n")
         (self.scratch / "token").chmod(0o600)
         (self.scratch / "node.conf").write_text("label = zone=a\nlog-level = info\n")
-        self.start(0, "--config", self.scratch / "node.conf", "--api-token-file", self.scratch / "token")
+        self.start(0, "--config", self.scratch / "node.conf")
         for number in (1, 2):
             self.start(number)
         self.until(lambda: all(len(node.alive()) == 3 for node in self.nodes), "three nodes see each other")
@@ -123,7 +123,7 @@ class Steering(NodeCase):
             client = socket.create_connection(("127.0.0.1", self.nodes[0].api), timeout=PATIENCE)
             self.addCleanup(client.close)
             try:
-                client.sendall(b"GET /events HTTP/1.1\r\nHost: x\r\n\r\n")
+                client.sendall(b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n")
                 answers.append(client.recv(4096))
             except ConnectionError:  # more than the node takes from one address
                 pass
@@ -138,6 +138,10 @@ class Steering(NodeCase):
                 urllib.request.urlopen(request, timeout=10)
             self.assertEqual(refused.exception.code, 403)
             refused.exception.close()
+        self.nodes[0].kill()
+        self.nodes[0].command += ["--api-token-file", self.scratch / "token"]
+        self.nodes[0].start()
+        self.until(self.nodes[0].listens)
         self.call("set-label", "zone=t", "--token-file", self.scratch / "token")
         (self.scratch / "wrong").write_text("another-token-of-another-node\n")
         (self.scratch / "wrong").chmod(0o600)

@@ -7,7 +7,6 @@ import itertools
 import json
 import os
 import pathlib
-import random
 import re
 import shutil
 import signal
@@ -19,6 +18,7 @@ import threading
 import unittest
 
 from harness import skipping
+from harness.ports import unused_port
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "registry"))
 from etcd_cluster import EtcdCluster  # noqa: E402
@@ -37,7 +37,7 @@ class Node:
     """A peerkit-node that knows a domain and nothing else; the name server stands for that of its machine."""
 
     def __init__(self, name, server, *words):
-        api = str(random.randrange(20000, 30000))
+        api = str(unused_port())
         command = [NODE, "--name", name, "--bind", "127.0.0.1", "--port", "0", "--api-port", api, "--profile", "local",
                    "--format", "json", "--open-network", "--domain", DOMAIN, *map(str, words)]
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}

@@ -127,7 +127,7 @@ class StrictSettings(NodeCase):
     def test_a_refused_node_creates_no_state(self):
         node = "peerkit-node --open-network --strict --bind 127.0.0.1 --state-dir state"
         self.assert_refused(f"{node} --on-event 'true | cat'", "not run by a shell")
-        self.assert_refused(f"{node} --api-port 9100 --metrics-port 9100", "are both 9100", ending="")
+        self.assert_refused(f"{node} --metrics-port 8000", "are both 8000", ending="")
         self.assertFalse((self.scratch / "state").exists())
 
     def test_a_reload_with_a_mistake_changes_nothing(self):

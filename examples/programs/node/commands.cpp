@@ -57,23 +57,17 @@ A two-node cluster on one machine:
 
 // ---- Settings that several commands have ----
 
-/// Of commands that only read.
 void add_api(reader& all, api_target& api) {
     all.endpoint("--api", api.where, "Address of the node's HTTP API").variable = "PEERKIT_API";
     all.find("--api")->protects = true; // the command would act on another node
+    all.secret_file("--token-file", api.token_file, "File containing the node's API token, if it has one").variable =
+        "PEERKIT_API_TOKEN_FILE";
 }
 
 /// Earlier releases took the address without a flag; newer commands have the flag only.
 void add_api_or_word(reader& all, api_target& api) {
     add_api(all, api);
     all.find("--api")->is_word = true;
-}
-
-/// Of commands that change a node.
-void add_api_and_token(reader& all, api_target& api) {
-    add_api(all, api);
-    all.secret_file("--token-file", api.token_file, "File containing the API token, for a remote node").variable =
-        "PEERKIT_API_TOKEN_FILE";
 }
 
 void add_format(reader& all, bool& json, std::string help) {
@@ -179,7 +173,7 @@ void add_monitor(reader& all, monitor_request& to) {
                  return v.text == "log" ? v.text : read_event_name(v.text, v.named());
              });
     add_format(all, to.json, "Plain text, or one JSON object per line");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_round_trips(reader& all, trip_request& to) {
@@ -191,7 +185,7 @@ void add_round_trips(reader& all, trip_request& to) {
 void add_labels(reader& all, change_request& to) {
     all.list("label", to.texts, list_of::changes, "LABEL", "KEY=VALUE to set a label, KEY to remove it").is_needed =
         true;
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_new_services(reader& all, service_request& to) {
@@ -203,12 +197,12 @@ void add_new_services(reader& all, service_request& to) {
     all.yes_no("--keep", to.keeps,
                "With no, the next reload or restart undoes the change; with yes, fail unless the node can save it "
                "(default: saved if the node has a --state-dir)");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_old_services(reader& all, change_request& to) {
     all.list("service", to.texts, list_of::words, "NAME", "Service name").is_needed = true;
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_maintenance(reader& all, maintenance_request& to) {
@@ -223,7 +217,7 @@ void add_maintenance(reader& all, maintenance_request& to) {
     all.yes_no("--keep", to.keeps,
                "With no, the next restart ends the maintenance; with yes, fail unless the node can save it (default: "
                "saved if the node has a --state-dir)");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_health(reader& all, health_request& to) {
@@ -231,18 +225,18 @@ void add_health(reader& all, health_request& to) {
     all.choice("health", to.health, {{"passing", "passing"}, {"warning", "warning"}, {"critical", "critical"}},
                "Health status to report");
     all.payload("--reason", to.reason, "TEXT", "Reason shown to other operators; shortened to one line of 100 bytes");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_peers(reader& all, change_request& to) {
     all.list("peer", to.texts, list_of::words, "HOST[:PORT]", "Peers to contact").is_needed = true;
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_event(reader& all, event_request& to) {
     all.text("topic", to.topic, "NAME", "Topic name").is_needed = true;
     to.payload.declare(all, "payload", "Message payload");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_query(reader& all, query_request& to) {
@@ -252,12 +246,12 @@ void add_query(reader& all, query_request& to) {
     add_name(all, to.name);
     all.time("--timeout", to.timeout, "Timeout per member", 1, 60);
     add_format(all, to.json, "Plain text, or one JSON object per line");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_removal(reader& all, member_choice& to) {
     add_member(all, to);
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_force_leave(reader& all, force_leave_request& to) {
@@ -268,13 +262,13 @@ void add_force_leave(reader& all, force_leave_request& to) {
 void add_publication(reader& all, data_request& to) {
     all.text("topic", to.key, "TOPIC", "Topic name").is_needed = true;
     to.value.declare(all, "payload", "Message payload");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_subscription(reader& all, data_request& to) {
     all.text("prefix", to.key, "PREFIX", "Only topics with this prefix (default: all)");
     add_format(all, to.json, "Plain text, or one JSON object per line");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_map(reader& all, data_request& to) {
@@ -289,20 +283,20 @@ void add_key(reader& all, data_request& to) {
 
 void add_count(reader& all, data_request& to) {
     add_key(all, to);
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_reading(reader& all, data_request& to) {
     add_key(all, to);
     all.number("--missing-status", to.missing_status, program_settings::unit::number,
                "If the key is missing, print nothing and exit with this status, to tell that from a failure", 3, 125);
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_confirmations(reader& all, data_request& to) {
     all.number("--confirm", to.confirmations, program_settings::unit::number,
                "For a replicated map, wait until this many other replicas acknowledge the write", 0, 1000);
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_writing(reader& all, data_request& to) {
@@ -329,14 +323,14 @@ void add_erasure(reader& all, data_request& to) {
 
 void add_whole_map(reader& all, data_request& to) {
     add_map(all, to);
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_backup_file(reader& all, backup_request& to, std::string const& pipe_flag, std::string pipe_help) {
     all.text("map", to.map, "MAP", "Map name, as given to the node's --map").is_needed = true;
     all.path("file", to.file, "FILE", "Backup file on this machine");
     all.yes_no(pipe_flag, to.uses_pipe, std::move(pipe_help));
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
     all.cross_check = [&to, pipe_flag](reader& given) {
         auto const& files = given.find("FILE")->values;
         if (program_settings::setting const& pipe = *given.find(pipe_flag); !pipe.values.empty()) pipe.assign(pipe);
@@ -358,7 +352,7 @@ void add_key_range(reader& all, data_request& to) {
     add_map(all, to);
     all.payload("prefix", to.key, "PREFIX", "Only keys with this prefix (default: all)");
     add_format(all, to.json, "Plain text, or one JSON object per line with the key and its value");
-    add_api_and_token(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_listing(reader& all, data_request& to) {
@@ -433,7 +427,7 @@ command_line all_commands() {
     add(all, {"rtt", "Watch", "Print round-trip times from a node, or between two members"}, add_round_trips,
         print_round_trips);
     add(all, {"keys", "Watch", "Print which network keys each member has"}, add_api, print_keys);
-    add(all, {"reachability", "Watch", "Send each member a request, and report which ones respond"}, add_api_and_token,
+    add(all, {"reachability", "Watch", "Send each member a request, and report which ones respond"}, add_api,
         check_reachability);
 
     add(all, {"set-label", "Change", "Set or remove a node's labels"}, add_labels, set_labels);
@@ -443,8 +437,8 @@ command_line all_commands() {
         query_members);
     add(all, {"force-leave", "Change", "Mark a permanently failed member as left, cluster-wide"}, add_force_leave,
         force_leave);
-    add(all, {"leave", "Change", "Tell a node to leave the cluster and stop"}, add_api_and_token, leave);
-    add(all, {"reload", "Change", "Reload a node's settings, as SIGHUP does"}, add_api_and_token, reload);
+    add(all, {"leave", "Change", "Tell a node to leave the cluster and stop"}, add_api, leave);
+    add(all, {"reload", "Change", "Reload a node's settings, as SIGHUP does"}, add_api, reload);
 
     add(all, {"services", "Services", "List the services of all members, with their health"}, add_services,
         print_services);
@@ -468,8 +462,7 @@ command_line all_commands() {
     add(all, {"add", "Data", "Add to a counter in a map"}, add_increment, add_to_counter);
     add(all, {"count", "Data", "Print a counter's value, or 0 if it does not exist"}, add_count, print_count);
     add(all, {"watch", "Data", "Stream changes to a map"}, add_watch, watch_map);
-    add(all, {"drain", "Maps", "Hand off a node's maps, and wait until it is safe to remove"}, add_api_and_token,
-        drain);
+    add(all, {"drain", "Maps", "Hand off a node's maps, and wait until it is safe to remove"}, add_api, drain);
     add(all, {"forget", "Maps", "Stop waiting for a replica that will not return, and re-replicate its keys"},
         add_removal, forget_replica);
     add(all, {"accept-loss", "Maps", "Let a map's unavailable partitions continue without their keys"}, add_whole_map,

@@ -70,7 +70,7 @@ known_member member_of(element const& member) {
     return made;
 }
 
-std::vector<known_member> known_members(std::string const& api) {
+std::vector<known_member> known_members(api_target const& api) {
     node_answer const said{api, "/members", {{"departed", "yes"}}};
     std::vector<known_member> all;
     for (element const& member : said.list("members")) all.push_back(member_of(member));
@@ -92,11 +92,28 @@ known_member find_member(std::vector<known_member> const& among, std::string con
     refuse("'" + text + "' matches several members; use one of these ids:" + ids);
 }
 
-std::string keys_at(std::string const& api) {
+std::string keys_at(api_target const& api) {
     return program_settings::joined(texts_in(node_answer{api, "/keys"}.root(), "keys"), " ", " ");
 }
 
-tally::tally(std::string const& api) {
+std::map<std::string, std::string> query_members(api_target const& api, std::string const& topic,
+                                                 std::string const& payload, api_parameters const& filter) {
+    std::map<std::string, std::string> responses;
+    simdjson::dom::parser parser;
+    try {
+        follow(api, "POST", "/queries/" + escaped(topic), payload, filter, [&](std::string_view line) {
+            element response;
+            if (parser.parse(std::string{line}).get(response) != simdjson::SUCCESS) return;
+            if (std::string_view answer; response["answer"].get(answer) == simdjson::SUCCESS)
+                responses.emplace(text_of(response, "id"), answer);
+        });
+    } catch (refusal const&) {
+        return {};
+    }
+    return responses;
+}
+
+tally::tally(api_target const& api) {
     simdjson::dom::parser parser;
     element health;
     if (parser.parse(ask(api, "/health").document).get(health) == simdjson::SUCCESS) own_id_ = text_of(health, "id");

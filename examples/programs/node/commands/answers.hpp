@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,8 +44,8 @@ std::vector<peerkit::label> labels_in(simdjson::dom::element const& member);
 class node_answer {
 public:
     /// @throws refusal with the reason that the node gives; the status 503 is an answer
-    node_answer(std::string const& api, std::string const& path, api_parameters const& parameters = {})
-        : node_answer{api, ask(api, path, parameters)} {}
+    node_answer(api_target const& api, std::string const& path, api_parameters const& parameters = {})
+        : node_answer{api.where, ask(api, path, parameters)} {}
     node_answer(std::string const& api, api_reply reply);
 
     [[nodiscard]] bool ok() const { return reply_.status == 200; }
@@ -69,18 +70,23 @@ struct known_member {
 known_member member_of(simdjson::dom::element const& member);
 
 /// All members that the node at `api` knows. @throws refusal
-std::vector<known_member> known_members(std::string const& api);
+std::vector<known_member> known_members(api_target const& api);
 /// The one with this name, or whose id begins so. @throws refusal if there is none, or several
 known_member find_member(std::vector<known_member> const& among, std::string const& text);
 
 /// Ids of the network keys that the node at `api` has. @throws refusal
-std::string keys_at(std::string const& api);
+std::string keys_at(api_target const& api);
+
+/// Queries members through the node at `api`, and returns the responses by member id. It is empty if the node does not
+/// let this client send queries.
+std::map<std::string, std::string> query_members(api_target const& api, std::string const& topic,
+                                                 std::string const& payload = {}, api_parameters const& filter = {});
 
 /// Counts the members that answer. The node that is asked asks itself as well, and counts apart.
 class tally {
 public:
     /// @param api of the node that is asked
-    explicit tally(std::string const& api);
+    explicit tally(api_target const& api);
 
     void add(simdjson::dom::element const& line, bool has_answered);
     [[nodiscard]] bool is_self(simdjson::dom::element const& line) const { return text_of(line, "id") == own_id_; }

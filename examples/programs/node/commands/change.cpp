@@ -88,7 +88,7 @@ int join(change_request const& what) {
     auto const has_joined = [](join_outcome const& one) { return one.joined; };
     do {
         std::this_thread::sleep_for(std::chrono::milliseconds{200});
-        node_answer const health{what.api.where, "/health"};
+        node_answer const health{what.api, "/health"};
         outcomes.clear();
         for (std::string const& peer : peers) outcomes.push_back(outcome_of(peer, health));
     } while (!std::all_of(outcomes.begin(), outcomes.end(), has_joined) && std::chrono::steady_clock::now() < until);
@@ -114,7 +114,7 @@ int query_members(query_request const& what) {
     if (!what.filter.empty()) parameters.emplace_back("filter", what.filter);
     if (!what.name.empty()) parameters.emplace_back("name", what.name);
     simdjson::dom::parser parser;
-    tally all{what.api.where};
+    tally all{what.api};
     follow(what.api, "POST", "/queries/" + escaped(what.topic), what.payload.read(), parameters,
            [&](std::string_view line) {
                if (what.json) put_data(line);
@@ -135,7 +135,7 @@ int query_members(query_request const& what) {
 
 int force_leave(force_leave_request const& request) {
     member_choice const& which = request.target;
-    std::vector<known_member> const all = known_members(which.api.where);
+    std::vector<known_member> const all = known_members(which.api);
     // A node without an identity file leaves one dead member behind at each crash.
     std::vector<known_member> chosen;
     std::copy_if(all.begin(), all.end(), std::back_inserter(chosen), [&](known_member const& m) {

@@ -57,7 +57,7 @@ api_parameters parameters_of(member_request const& which) {
 std::string not_shown(member_request which) {
     constexpr std::size_t most_names = 5;
     which.departed = true;
-    node_answer const all{which.api.where, "/members", parameters_of(which)};
+    node_answer const all{which.api, "/members", parameters_of(which)};
     std::vector<std::string> dead, parts;
     std::size_t left = 0;
     for (element const& one : all.list("members")) {
@@ -99,7 +99,7 @@ std::string address_of(element const& service) {
 
 void explain_empty_choice(member_request const& which) {
     std::map<std::string, std::set<std::string>> known; // by the kind of name
-    node_answer const all{which.api.where, "/members", {{"departed", "yes"}}};
+    node_answer const all{which.api, "/members", {{"departed", "yes"}}};
     for (element const& one : all.list("members")) {
         known["name"].insert(text_of(one, "name"));
         for (std::string const& role : texts_in(one, "roles")) known["role"].insert(role);
@@ -125,7 +125,7 @@ void explain_empty_choice(member_request const& which) {
 }
 
 int print_members(member_request const& which) {
-    node_answer const said{which.api.where, "/members", parameters_of(which)};
+    node_answer const said{which.api, "/members", parameters_of(which)};
     if (said.list("members").empty()) explain_empty_choice(which);
     if (which.json) return program_settings::print(peerkit::printable(said.document(), "\n"));
     std::vector<std::vector<std::string>> rows{{"NAME", "ID", "STATE", "ADDRESS", "ROUND TRIP", "LABELS"}};
@@ -148,7 +148,7 @@ int print_members(member_request const& which) {
 }
 
 int print_services(member_request const& which) {
-    node_answer const said{which.api.where, "/services", parameters_of(which)};
+    node_answer const said{which.api, "/services", parameters_of(which)};
     if (said.list("services").empty()) explain_empty_choice(which);
     if (which.json) return program_settings::print(peerkit::printable(said.document(), "\n"));
     std::vector<std::vector<std::string>> rows{{"SERVICE", "MEMBER", "ADDRESS", "HEALTH", "FOR", "REASON"}};

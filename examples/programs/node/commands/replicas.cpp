@@ -33,14 +33,14 @@ struct replication_report {
 };
 
 /// Returns the node's partitioned maps by name.
-std::map<std::string, replication_report> partitioned_maps(std::string const& api) {
+std::map<std::string, replication_report> partitioned_maps(api_target const& api) {
     node_answer const health{api, "/health"};
     std::map<std::string, replication_report> maps;
     for (simdjson::dom::element const& map : health.list("maps")) {
         if (text_of(map, "kind") != "partitioned") continue;
         simdjson::dom::element state;
         if (map["replication"].get(state) != simdjson::SUCCESS)
-            throw refusal{exit_failed, api + " runs a release without this command; upgrade it first"};
+            throw refusal{exit_failed, api.where + " runs a release without this command; upgrade it first"};
         maps[text_of(map, "name")] = {texts_in(state, "absent")};
     }
     return maps;
@@ -73,7 +73,7 @@ drain_progress progress_of(node_answer const& health) {
 }
 
 void start_drain(api_target const& node) {
-    node_answer const health{node.where, "/health"};
+    node_answer const health{node, "/health"};
     for (simdjson::dom::element const& map : health.list("maps")) {
         if (map["max_bytes"].error() != simdjson::SUCCESS) // release 0.2
             throw refusal{exit_failed, node.where + " runs a release without this command; upgrade it first"};
@@ -92,7 +92,7 @@ int drain(api_target const& node) {
     start_drain(node);
     drain_progress printed;
     for (unsigned idle_polls = 0;; std::this_thread::sleep_for(poll_interval)) {
-        node_answer const health{node.where, "/health"};
+        node_answer const health{node, "/health"};
         drain_progress const left = progress_of(health);
         if (left.partitions.empty() && left.replicas.empty()) {
             for (simdjson::dom::element const& map : health.list("maps")) {
@@ -115,8 +115,8 @@ int drain(api_target const& node) {
 }
 
 int forget_replica(member_choice const& which) {
-    auto const maps = partitioned_maps(which.api.where);
-    std::vector<known_member> const members = known_members(which.api.where);
+    auto const maps = partitioned_maps(which.api);
+    std::vector<known_member> const members = known_members(which.api);
     auto const has_name = [&](std::string const& id) {
         return std::ranges::any_of(
             members, [&](known_member const& member) { return member.id == id && member.name == which.member; });

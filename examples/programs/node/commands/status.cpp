@@ -45,11 +45,11 @@ struct readiness {
 };
 
 /// Asks once, because the answer can change between two requests. A node of the first release has no such route.
-readiness readiness_of(std::string const& api, node_answer const& health) {
+readiness readiness_of(api_target const& api, node_answer const& health) {
     if (!health.ok()) return {};
     api_reply reply = ask(api, "/ready");
     if (reply.status != 503) return {.is_ready = true};
-    node_answer const answer{api, std::move(reply)};
+    node_answer const answer{api.where, std::move(reply)};
     return {.is_syncing = field_of<bool>(answer.root(), "syncing"), .reasons = answer.document()};
 }
 
@@ -73,7 +73,7 @@ std::vector<std::string> dead_members(element const& health) {
 }
 
 /// Those of live members. A node of an earlier release lists none.
-std::vector<std::string> failing_services(std::string const& api) {
+std::vector<std::string> failing_services(api_target const& api) {
     std::vector<std::string> lines;
     simdjson::dom::parser parser;
     element all;
@@ -111,7 +111,7 @@ bool waits_to_be_contacted(element const& health) {
     return health["alone"].get(findings) == simdjson::SUCCESS && findings.size() == 0;
 }
 
-void print_words(std::string const& api, node_answer const& health, readiness const& state) {
+void print_words(api_target const& api, node_answer const& health, readiness const& state) {
     element const& root = health.root();
     std::vector<std::string> problems;
     add_some(texts_in(root, "troubles"), "info", problems);
@@ -155,7 +155,7 @@ void print_words(std::string const& api, node_answer const& health, readiness co
 } // namespace
 
 int print_status(status_request const& which) {
-    std::string const& api = which.api.where;
+    api_target const& api = which.api;
     node_answer const health{api, "/health"};
     readiness const state = readiness_of(api, health);
     if (which.format == status_format::usual ? process::prints_to_terminal() : which.format == status_format::text) {
@@ -164,14 +164,13 @@ int print_status(status_request const& which) {
         program_settings::print(peerkit::printable(health.document(), "\n"));
         if (health.ok() && !state.is_ready) {
             std::string const reasons = peerkit::printable(state.reasons, "\n");
-            std::fprintf(stderr, "peerkit-node: %s is not ready: %s", api.c_str(), reasons.c_str());
+            std::fprintf(stderr, "peerkit-node: %s is not ready: %s", api.where.c_str(), reasons.c_str());
         }
     }
     return state.is_ready || state.is_syncing ? exit_ok : exit_failed;
 }
 
-int print_info(api_target const& node) {
-    std::string const& api = node.where;
+int print_info(api_target const& api) {
     node_answer const answer{api, "/health"};
     element const& health = answer.root();
     readiness const state = readiness_of(api, answer);

@@ -21,7 +21,7 @@ struct status_request {
 /// Prints the problems of a node and its cluster. @returns `exit_ok` if the node itself is well and ready
 int print_status(status_request const& which);
 /// Prints what a node says of itself.
-int print_info(api_target const& node);
+int print_info(api_target const& api);
 
 } // namespace node_program
 

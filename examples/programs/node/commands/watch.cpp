@@ -6,7 +6,9 @@
 #include "printing.hpp"
 
 #include <node/common/exit_codes.hpp>
+#include <node/common/status_queries.hpp>
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/explain.hpp>
 
 #include <settings/command_line.hpp>
@@ -29,16 +31,32 @@ std::string line_of(std::string_view name, element const& what) {
     return "message  " + text_of(what, "topic") + " from " + text_of(what, "from") + ": " + text_of(what, "payload");
 }
 
-/// Why the API of a member cannot be asked from here.
-std::string why_closed(known_member const& m) {
-    return m.api.empty() ? "its API is closed to other machines (--api-bind, --api-port 0)"
-                         : "its API is unreachable at " + m.api;
+/// The API that a member announces. It gets no token, because the user has not named it. Embedded nodes and earlier
+/// releases answer no status queries, so they are asked there.
+api_target announced_api(known_member const& member) {
+    if (member.api.empty()) refuse("it advertises no API");
+    return {.where = member.api};
+}
+
+/// Returns `to` with the RTT that `from` has measured. @throws refusal
+known_member as_seen_by(api_target const& api, known_member const& from, known_member to) {
+    auto const responses = query_members(api, round_trip_query, to.id, {{"name", from.name}});
+    if (auto const found = responses.find(from.id); found != responses.end()) {
+        to.round_trip_us = peerkit::detail::parse_decimal(found->second);
+        return to;
+    }
+    try {
+        return find_member(known_members(announced_api(from)), to.id);
+    } catch (refusal const&) {
+        throw refusal{exit_failed, "only " + from.name + " knows its round-trip times, and it did not respond; run " +
+                                       "`peerkit-node rtt " + to.name + "` on its machine"};
+    }
 }
 
 } // namespace
 
 int print_explanation(member_choice const& which) {
-    std::string const& api = which.api.where;
+    api_target const& api = which.api;
     node_answer const why{api, "/members", {{"explain", find_member(known_members(api), which.member).id}}};
     return program_settings::print(peerkit::printable(text_of(why.root(), "text"), "\n"));
 }
@@ -64,26 +82,18 @@ int monitor_events(monitor_request const& which) {
 
 int print_round_trips(trip_request const& which) {
     auto const& [api, from, to] = which;
-    auto members = known_members(api.where);
-    if (!from.empty() && !to.empty()) {
-        known_member const first = find_member(members, from);
-        if (!first.self) {
-            try {
-                if (first.api.empty()) refuse("it advertises no API");
-                members = known_members(first.api);
-            } catch (refusal const&) {
-                throw refusal{exit_failed, "only " + first.name + " knows its round-trip times, and " +
-                                               why_closed(first) + "; run `peerkit-node rtt " + to +
-                                               "` on its machine"};
-            }
-        }
-    }
+    auto members = known_members(api);
     std::string const wanted = to.empty() ? from : to;
     if (!wanted.empty()) {
-        members = {find_member(members, wanted)};
-        if (std::string const& state = members.front().state; state == "dead" || state == "left")
+        known_member target = find_member(members, wanted);
+        if (std::string const& state = target.state; state == "dead" || state == "left")
             throw refusal{exit_failed,
                           wanted + (state == "dead" ? " is dead" : " has left") + ", so it has no round-trip time"};
+        if (!from.empty() && !to.empty()) {
+            if (known_member const first = find_member(members, from); !first.self)
+                target = as_seen_by(api, first, target);
+        }
+        members = {std::move(target)};
     }
     if (wanted.empty()) std::erase_if(members, [](known_member const& m) { return m.self || m.state != "alive"; });
     std::sort(members.begin(), members.end(), [](known_member const& a, known_member const& b) {
@@ -95,25 +105,25 @@ int print_round_trips(trip_request const& which) {
     return exit_ok;
 }
 
-int print_keys(api_target const& node) {
-    std::string const& api = node.where;
+int print_keys(api_target const& api) {
+    std::vector<known_member> const members = known_members(api);
+    auto responses = query_members(api, keys_query);
     std::vector<std::vector<std::string>> rows{{"NAME", "KEYS"}};
     std::set<std::string> different;
     bool complete = true;
-    for (known_member const& m : known_members(api)) {
+    for (known_member const& m : members) {
         if (m.state != "alive") continue;
-        std::string keys;
+        std::string keys = peerkit::printable(responses[m.id]);
         try {
-            keys = m.self ? keys_at(api) : m.api.empty() ? "" : keys_at(m.api);
-        } catch (refusal const&) { // a firewall, or an older release
+            if (keys.empty()) keys = keys_at(m.self ? api : announced_api(m));
+        } catch (refusal const&) { // reported below
         }
         complete = complete && !keys.empty();
-        rows.push_back({m.name, keys.empty() ? why_closed(m) : keys});
+        rows.push_back({m.name, keys.empty() ? "did not respond" : keys});
         if (!keys.empty()) different.insert(keys);
     }
     print_table(rows);
-    if (!complete)
-        put_line("keys are read from each member's API, or from its --metrics-port if the API is on loopback");
+    if (!complete) put_line("run `peerkit-node info` on the machines of the members that did not respond");
     if (different.size() > 1)
         put_line("the members have different keys; run `peerkit-node rotate-key` to finish the rotation");
     return complete && different.size() == 1 ? exit_ok : exit_failed;
@@ -125,7 +135,7 @@ int check_reachability(api_target const& api) {
         std::string const relay = text_of(line, "relay");
         return relay.empty() ? relay : " through " + relay;
     };
-    tally all{api.where};
+    tally all{api};
     follow(api, "POST", "/queries/reachability", {}, {}, [&](std::string_view line) {
         element one;
         if (parser.parse(std::string{line}).get(one) != simdjson::SUCCESS) return;
@@ -137,7 +147,7 @@ int check_reachability(api_target const& api) {
         all.add(one, reached);
     });
     std::size_t dead = 0;
-    for (known_member const& m : known_members(api.where)) {
+    for (known_member const& m : known_members(api)) {
         if (m.state != "dead") continue;
         put_line(m.name + "  is dead");
         ++dead;

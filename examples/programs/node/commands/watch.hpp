@@ -31,7 +31,7 @@ struct trip_request {
 /// Prints round trips: from the node to all others or to one, or between two members.
 int print_round_trips(trip_request const& which);
 /// Prints which network keys each member has. @returns `exit_failed` if they differ, or cannot be told
-int print_keys(api_target const& node);
+int print_keys(api_target const& api);
 /// Sends each member a request, and prints which of them answer. @returns `exit_failed` if one does not
 int check_reachability(api_target const& api);
 

@@ -109,7 +109,7 @@ void check_ports(run_settings& s, reader const& given) {
         listener{"--registry-port", s.registry.role ? s.registry.port : std::uint16_t{0}, s.registry.bind, true},
         listener{"--dns-port", s.dns.port, s.dns.bind, false},
         listener{"--metrics-port", s.metrics_port, s.bind, false},
-        listener{"--api-port", s.api_port, s.api_bind ? s.api_bind : s.bind, true},
+        listener{"--api-port", s.api_port, s.api_bind ? s.api_bind : ip_address::v4(127, 0, 0, 1), !s.has_api_port},
         listener{"--port", s.port, s.bind, false}};
     for (listener const& later : in_their_order) {
         if (later.port == 0 || given.find(later.flag) == nullptr) continue;
@@ -121,7 +121,9 @@ void check_ports(run_settings& s, reader const& given) {
                                      std::to_string(later.port);
             if (later.moves && (s.check_only || given.is_strict()))
                 s.warnings.push_back(both + ", so the API takes the next free port");
-            if (!later.moves) throw refusal{exit_failed, both + "; give each a different port"};
+            char const* const step =
+                later.flag == std::string_view{"--api-port"} ? "; see upgrade step \"API port\"" : "";
+            if (!later.moves) throw refusal{exit_failed, both + "; give each a different port" + step};
         }
     }
 }
@@ -296,6 +298,7 @@ void check(run_settings& s, reader const& given) {
     check_description(s, given);
     check_services(s, given);
     check_programs(s, given);
+    if (auto const* const api_port = given.find("--api-port")) s.has_api_port = !api_port->values.empty();
     check_maps(s, given);
     check_dns(s, given);
     s.discovery.strategy = describe_strategy(s, given);

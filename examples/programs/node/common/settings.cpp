@@ -151,23 +151,23 @@ void add_this_node(reader& all, run_settings& s) {
                most_nodes);
     all.address("--bind", s.bind, "Address to listen on (default: all interfaces)");
     all.number("--port", s.port, unit::port, "Gossip port, UDP and TCP; 0 picks a free one").is_usual = true;
-    all.address("--api-bind", s.api_bind, "Address for the HTTP API (default: same as --bind)");
+    all.address("--api-bind", s.api_bind,
+                "Address for the HTTP API; 0.0.0.0 opens it on all interfaces (default: 127.0.0.1 and ::1)");
     all.number("--api-port", s.api_port, unit::port,
-               "Port for the HTTP API and dashboard; falls back to the next free port. 0 disables the API")
+               "Port for the HTTP API and dashboard; if not set, falls back to the next free port. 0 disables the API")
         .is_usual = true;
     all.secret_file("--api-token-file", s.api_token_file,
-                    "File containing the bearer token that remote clients need to make changes")
+                    "File containing the bearer token that every client of the API and --metrics-port must send")
         .reloads = true;
-    all.choice(
-        "--api-read", s.api_read, {{"local", net::api_readers::local}, {"all", net::api_readers::all}},
-        "Who may read entries, map values, messages and logs: local clients and those with the token, or all clients");
+    all.choice("--api-read", s.api_read, {{"local", net::api_readers::local}, {"all", net::api_readers::all}},
+               "all lets every client read everything without the token, including map values, messages and logs");
     all.list("--api-proxies", s.api_proxies, list_of::words, "ADDRESS[/BITS],...",
-             "Proxies in front of the API. Their clients are treated as remote even if the proxy adds no header, as "
-             "with Tailscale userspace networking (127.0.0.1)",
+             "Proxies in front of an API that has no token. Their clients are treated as remote even if the proxy adds "
+             "no header, as with Tailscale userspace networking (127.0.0.1)",
              read_subnet);
     all.number("--metrics-port", s.metrics_port, unit::port,
-               "Extra port on --bind that serves only /metrics, /sd, /ready and /keys; lets Prometheus scrape a node "
-               "whose --api-bind is 127.0.0.1 (default: none)");
+               "Extra port on --bind for Prometheus and probes; serves only /metrics, /sd, /keys, /ready and a /health "
+               "without details (default: none)");
     all.list("--advertise", s.self.addresses, list_of::words, "ADDRESS[:PORT],...",
              "Addresses to advertise instead of the detected ones; up to 8", read_own_address);
     all.yes_no("--advertise-observed", s.advertise_observed,

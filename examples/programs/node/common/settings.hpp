@@ -165,8 +165,9 @@ struct run_settings {
     std::uint16_t port = peerkit::default_gossip_port;
     check_settings checks{};
 
-    peerkit::ip_address api_bind{}; ///< none: as `bind`
+    peerkit::ip_address api_bind{}; ///< none: loopback
     std::uint16_t api_port = peerkit::default_api_port;
+    bool has_api_port = false;    ///< --api-port was given, so the API must not move
     std::string api_token_file{}; ///< empty: none
     peerkit::net::api_readers api_read = peerkit::net::api_readers::local;
     std::vector<peerkit::ip_prefix> api_proxies{};

@@ -86,6 +86,7 @@ public:
                           (dns_ ? ", DNS on " + dns_->local().to_string() : ""));
         for (std::string const& warning : settings_.warnings) reporter_.log(log_level::warning, warning);
         tell_memory();
+        answer_status_queries(node_);
         (void)node_.on_message("", [this](peerkit::gossip::incoming const& m) { on_message(m); });
         data_.emplace(node_, settings_);
         if (api_) serve_api();
@@ -264,6 +265,7 @@ private:
             (void)node_.look_for_peers();
             reporter_.set_level(fresh.level);
             if (api_) api_->set_token(fresh.api_token);
+            if (metrics_) metrics_->set_token(fresh.api_token);
             node_.set_key_operators(fresh.key_operators);
             changed_settings changed = in_use_.update(*now.given, deferred);
             changed.undone = std::move(undone);
@@ -415,7 +417,9 @@ int run(run_settings& settings, reader const& given) {
     settings.record_file.clear();
     settings.level = log_level::error;
     static_cast<void>(program{settings, given});
-    return program_settings::print(given.describe());
+    std::string described = given.describe();
+    for (std::string const& note : api_notes(settings)) described += "# " + note + "\n";
+    return program_settings::print(described);
 }
 
 } // namespace node_program
