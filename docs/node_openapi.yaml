@@ -97,8 +97,9 @@ paths:
   /entries:
     get:
       operationId: listEntries
-      summary: List the entries of all members
+      summary: List the entries of the live members
       parameters:
+        - $ref: "#/components/parameters/departed"
         - $ref: "#/components/parameters/prefix"
         - $ref: "#/components/parameters/member"
       responses:
@@ -488,7 +489,7 @@ paths:
       - $ref: "#/components/parameters/mapInPath"
     post:
       operationId: acceptLoss
-      summary: Continue without all absent replicas
+      summary: Continue without the absent or damaged replicas
       responses:
         "200": { $ref: "#/components/responses/Done" }
         default: { $ref: "#/components/responses/Error" }

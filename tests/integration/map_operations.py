@@ -178,7 +178,7 @@ class Operations(OperationsCase):
         self.until(lambda: self.maps(0)["sessions"]["keys"] == len(KEYS), "the keys are re-replicated")
 
     def test_a_loss_is_unavailable_until_it_is_accepted(self):
-        self.form(2, "--map", "sessions=1", "--map-fail-on-loss")
+        self.form(2, "--map", "sessions=1")
         self.fill("sessions")
         kept = self.maps(0)["sessions"]["keys"]
         self.nodes[1].kill()
@@ -189,6 +189,38 @@ class Operations(OperationsCase):
         self.call("accept-loss", "sessions")
         self.assertEqual(len(self.keys("sessions")), kept)
         self.assertGreater(self.metric("map_lost_partitions_total"), 0)
+
+    def test_a_blank_node_waits_for_its_seeds_unless_the_cluster_is_new(self):
+        self.start(0, "--map", "flags,sessions=1")
+        self.until(lambda: '"New clusters"' in self.nodes[0].log.read_text(), "the node explains why it waits")
+        self.assertFalse(self.is_ready(0))
+        self.assertEqual(self.request("GET", "/maps/flags/k0")[0], 503)
+        self.nodes[0].command.append("--new-cluster")
+        self.restart(0)
+        self.until(lambda: self.is_ready(0), "it is ready")
+        self.fill("flags")
+        self.assertEqual(self.stop(0), 5)
+        self.assertIn("the map flags has keys or counters that no other replica", self.nodes[0].log.read_text())
+
+    def test_a_damaged_or_mistaken_map_file_is_not_served(self):
+        state = self.scratch / "state"
+        self.start(0, "--map", "flags", "--state-dir", state, "--new-cluster")
+        self.until(lambda: self.is_ready(0), "it is ready")
+        self.fill("flags", b"v" * 200)
+        self.assertEqual(self.stop(0), 0)
+        for mode in (["--check"], []):
+            refused = subprocess.run([PROGRAM, "--open-network", "--port", "0", "--map", "flags=1", "--state-dir", state,
+                                      "--store", "memory", *mode], capture_output=True, text=True, timeout=PATIENCE)
+            self.assertEqual(refused.returncode, 1)
+            self.assertIn('"Map files"', refused.stderr)
+        with open(state / "flags.map", "r+b") as file:
+            file.seek(3000)
+            file.write(bytes(100))
+        self.nodes[0].start()
+        self.until(lambda: "no intact replica" in self.nodes[0].log.read_text(), "the node reports the damage")
+        self.assertFalse(self.is_ready(0))
+        self.call("accept-loss", "flags")
+        self.assertTrue(0 < len(self.keys("flags")) < len(KEYS))
 
     def test_a_backup_restores_into_a_cluster_of_another_size(self):
         self.form(3, "--map", "sessions=2,flags")

@@ -30,12 +30,13 @@ class Pruning(NodeCase):
         leaving.process.terminate()
         self.until(lambda: self.count_nodes_with('"crashing"', "/members?state=dead") == 2, "one member is dead")
         self.until(lambda: self.count_nodes_with('"leaving"', "/members?state=left") == 2, "the other has left")
+        self.assertEqual([self.count_nodes_with("shard", path) for path in ("/entries", "/entries?departed=yes")], [0, 2])
         for name in ("crashing", "leaving"):
             self.assertIn("is being removed", self.call("force-leave", "--prune", name).stdout)
 
         self.until(lambda: self.count_nodes_with('"leaving"') == 0, "the member that left is gone")
         self.until(lambda: self.count_nodes_with('"crashing"') == 0, "the dead member is gone")
-        self.assertEqual(self.count_nodes_with("shard", "/entries"), 0)
+        self.assertEqual(self.count_nodes_with("shard", "/entries?departed=yes"), 0)
 
 
 if __name__ == "__main__":

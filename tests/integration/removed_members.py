@@ -110,7 +110,7 @@ class Member:
 
     def put_entry(self, path, marker):
         path.send(message(Type.ENTRY, self.client.credentials.entry(marker, b"")))
-        return self.stored("/entries", marker)
+        return self.stored("/entries?departed=yes", marker)
 
     def read_partitioned(self, path, marker):
         self.node.put(f"/maps/partitioned/{marker.decode()}", marker)

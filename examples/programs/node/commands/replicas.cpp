@@ -156,7 +156,7 @@ int forget_replica(member_choice const& which) {
 
 int accept_loss(data_request const& what) {
     change(what.api, "POST", "/accept-loss/" + escaped(what.map), {}, operation_timeout);
-    confirm("The map " + what.map + " continues without its absent replicas.");
+    confirm("The map " + what.map + " continues without its absent or damaged replicas.");
     return exit_ok;
 }
 

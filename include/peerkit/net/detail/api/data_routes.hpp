@@ -60,11 +60,10 @@ private:
     PEERKIT_DECL void read_backup_page(api_call const& call, http_responder to) const;
     PEERKIT_DECL void restore_frame(api_call const& call, http_responder to) const;
     PEERKIT_DECL void drain(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void forget(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void accept_loss(api_call const& call, http_responder to) const;
     PEERKIT_DECL void add_key_operation(std::string_view method, std::string_view path,
                                         void (key_request::*operation)());
-    /// Adds a route that calls `operate(map, rest of the path, responder)` for the partitioned map in its path.
-    template <typename Operation>
-    void add_operation(std::string_view method, std::string_view path, Operation operate);
 
     api_router& routes_;
     data_streams streams_;

@@ -45,16 +45,6 @@ PEERKIT_DECL void data_routes::add_key_operation(std::string_view method, std::s
     routes_.add(method, path, std::move(handle), api_parameters::binary);
 }
 
-template <typename Operation>
-void data_routes::add_operation(std::string_view method, std::string_view path, Operation operate) {
-    routes_.add(method, path, [this, operate](api_call const& call, http_responder to) {
-        auto const found = find(call, to);
-        if (!found) return;
-        if (found->map.partitioned == nullptr) return to(api_error(400, "this applies only to a partitioned map"));
-        operate(*found->map.partitioned, found->key.value_or(""), std::move(to));
-    });
-}
-
 PEERKIT_DECL void data_routes::attach(std::shared_ptr<pubsub> topics, bool has_routes) {
     topics_ = std::move(topics);
     if (!has_routes) return;
@@ -85,14 +75,25 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
     routes_.add("GET", "/backup/", member(&data_routes::read_backup_page), api_parameters::own);
     routes_.add("POST", "/restore/", member(&data_routes::restore_frame), api_parameters::own);
     routes_.add("POST", "/drain/", member(&data_routes::drain));
-    add_operation("POST", "/forget/", [](partitioned_map& shards, std::string const& node, http_responder to) {
-        auto const id = node_id::parse(node);
-        if (!id) return to(api_error(400, "expected a full node id, as in /forget/MAP/ID: " + id.error().message()));
-        shards.forget(*id, answer_when_done(std::move(to)));
-    });
-    add_operation("POST", "/accept-loss/", [](partitioned_map& shards, std::string const&, http_responder to) {
-        shards.accept_loss(answer_when_done(std::move(to)));
-    });
+    routes_.add("POST", "/forget/", member(&data_routes::forget));
+    routes_.add("POST", "/accept-loss/", member(&data_routes::accept_loss));
+}
+
+PEERKIT_DECL void data_routes::forget(api_call const& call, http_responder to) const {
+    auto const found = find(call, to);
+    if (!found) return;
+    if (found->map.partitioned == nullptr) return to(api_error(400, "this applies only to a partitioned map"));
+    auto const id = node_id::parse(found->key.value_or(""));
+    if (!id) return to(api_error(400, "expected a full node id, as in /forget/MAP/ID: " + id.error().message()));
+    found->map.partitioned->forget(*id, answer_when_done(std::move(to)));
+}
+
+PEERKIT_DECL void data_routes::accept_loss(api_call const& call, http_responder to) const {
+    auto const found = find(call, to);
+    if (!found) return;
+    auto respond = answer_when_done(std::move(to));
+    if (found->map.partitioned) return found->map.partitioned->accept_loss(std::move(respond));
+    respond(found->map.replicated->accept_loss());
 }
 
 PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {

@@ -261,9 +261,10 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         parameter_reader from{call.target};
         std::string const prefix{from.text("prefix").value_or("")};
         node_id const member = from.id("member").value_or(node_id{});
+        bool const departed = from.flag("departed");
         if (auto const fault = from.finish()) return to(api_error(400, fault->why));
         if (member && !node().find(member)) return to(api_error(404, "unknown member"));
-        detail::send_entries(served, member ? std::vector{member} : node().ids({.departed = true}), prefix,
+        detail::send_entries(served, member ? std::vector{member} : node().ids({.departed = departed}), prefix,
                              std::move(to));
     }
     /// If this node announces no port, it lists itself where the client has just reached it.
