@@ -114,8 +114,8 @@ PEERKIT_DECL std::string_view replication_monitor::obstacle() const {
     if (handoff_.is_creation_blocked() && (has_unavailable || placement_.owner_count() == 0))
         return " is not created while other members have the other kind";
     if (roster_.is_damaged() && has_unavailable)
-        return " has a damaged file on this node; start another replica, or accept the loss; see upgrade step \"Map "
-               "files\"";
+        return " has a damaged file on this node; start another replica, or accept the loss; "
+               "see upgrade step \"Map files\"";
     return {};
 }
 
