@@ -5,6 +5,7 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/io/coroutine_handler.hpp>
@@ -46,7 +47,7 @@ struct entry_info {
 };
 
 /// The type of the function that is called for changes of entries; see `node_base::on_entry`.
-using entry_handler = std::function<void(entry_change const&)>;
+using entry_handler = plain_function<entry_change const&>;
 
 /// A set of functions that are called for changes of entries, one for each prefix of keys. A node has one; see
 /// `node_base::on_entry`. Not thread safe.

@@ -8,6 +8,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/core/rendezvous.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/error.hpp>
@@ -62,8 +63,8 @@ namespace net {
 /// @endcode
 class shared_map {
 public:
-    /// Handler type for changes. `value` is nullopt if the key was erased.
-    using handler = std::function<void(std::string_view key, std::optional<std::string> const& value)>;
+    /// Handler type for changes. It receives the key and its value, or nullopt if the key was erased.
+    using handler = plain_function<std::string_view, std::optional<std::string> const&>;
     /// Maximum size of a value, in bytes.
     static constexpr std::size_t most_value = limits::entry_value - peerkit::node::detail::shared_values::header_size;
 

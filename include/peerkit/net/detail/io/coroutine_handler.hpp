@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_DETAIL_IO_COROUTINE_HANDLER_HPP
 #define PEERKIT_NET_DETAIL_IO_COROUTINE_HANDLER_HPP
 
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <asio/awaitable.hpp>
@@ -54,7 +55,7 @@ using coroutine_handler = std::function<asio::awaitable<void>(Values const&...)>
 template <typename... Values, typename Handler>
 [[nodiscard]] coroutine_handler<Values...> to_coroutine_handler(Handler handler) {
     if constexpr (!NotPlainHandler<Handler, Values const&...>) {
-        std::function<void(Values const&...)> plain = std::move(handler);
+        plain_function<Values const&...> plain = std::move(handler);
         if (!plain) return {};
         return to_coroutine_handler<Values...>([plain = std::move(plain)](Values const&... values) {
             plain(values...);
