@@ -42,9 +42,10 @@ struct topic_options {
     std::size_t queue_bytes = std::size_t{4} << 20U;
     /// Size of all queues together, in bytes. At least `queue_bytes`. Waiting `publish` calls may hold as much again.
     std::size_t total_bytes = std::size_t{64} << 20U;
-    /// How long a subscriber may be unresponsive or spend handling one batch; must be positive. After that, it no
-    /// longer exerts backpressure and can lose messages. Up to 30 seconds in transit do not count.
-    duration stall_timeout = std::chrono::seconds{2};
+    /// Opts out of backpressure from a live subscriber that has been unresponsive, or busy with one batch of up to
+    /// 60 KiB, for this long. It can then lose messages that `publish` accepted. Up to 30 seconds in transit do not
+    /// count. Must be positive; by default there is no limit.
+    duration stall_timeout = duration::max();
     /// The members that may publish and subscribe. Empty allows all.
     std::vector<node_id> members{};
 };

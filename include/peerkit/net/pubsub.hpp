@@ -7,6 +7,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/topic.hpp>
 #include <peerkit/detail/config.hpp>
@@ -91,9 +92,9 @@ class pubsub {
 public:
     /// Handler types for subscriptions.
     /// @{
-    using message_handler = std::function<void(data::topic_message const&)>;
-    using gap_handler = std::function<void(data::topic_gap const&)>;
-    using batch_handler = std::function<void(topic_batch const&)>;
+    using message_handler = plain_function<data::topic_message const&>;
+    using gap_handler = plain_function<data::topic_gap const&>;
+    using batch_handler = plain_function<topic_batch const&>;
     /// @}
 
     /// Opens pub/sub on a node, which need not have started yet.
@@ -140,8 +141,8 @@ public:
     }
 
     /// Publishes a message, waiting up to `timeout` for space in the queue. Success means that it is queued, not that
-    /// it was delivered. Waiting calls for the same topic are published in order. There is no backpressure from a
-    /// subscriber that is dead or has not finished a batch within `topic_options::stall_timeout`.
+    /// it was delivered. Waiting calls for the same topic are published in order. The message stays queued for every
+    /// subscriber that is not declared dead, however slow, unless `topic_options::stall_timeout` is set.
     ///
     /// The completion signature is `void(result<void>)`. Supports `terminal`, `partial` and `total` cancellation.
     /// @par Errors
@@ -164,7 +165,8 @@ public:
     /// Publishes a message without waiting, ahead of any waiting `publish` calls. If the queue is full, evicts the
     /// oldest messages, which causes a gap for the subscribers that still needed them.
     /// @par Errors
-    /// those of `wire::check_topic`; `data_error::value_too_large` above `data::most_message` bytes; those of
+    /// those of `wire::check_topic`; `data_error::value_too_large` above `data::most_message` bytes;
+    /// `data_error::queue_full` if the full queue holds messages that `publish` accepted; those of
     /// `node_base::check_accepting`
     [[nodiscard]] PEERKIT_DECL result<void> publish_now(std::string_view topic, payload_view payload);
 
@@ -211,8 +213,6 @@ private:
     /// While the queue has space, this yields to the event loop only now and then.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> publish_from_coroutine(std::shared_ptr<state> self,
                                                                                            outgoing_message outgoing);
-
-    PEERKIT_DECL void count_dropped(std::string const& prefix, std::uint64_t messages);
 
     /// A leave does not wait for this node's own subscriptions while `is_abandoned` says that nobody runs handlers.
     PEERKIT_DECL void set_abandoned_check(std::function<bool()> is_abandoned);

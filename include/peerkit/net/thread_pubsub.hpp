@@ -30,7 +30,8 @@ namespace net {
 ///
 /// @par Thread safety
 /// All functions may be called from any thread. They block until the node's thread has completed them, and cannot be
-/// cancelled. The exception is `publish_now`, which blocks only if that thread is a quarter of `queue_bytes` behind.
+/// cancelled. The exception is `publish_now`, which blocks only if that thread is a quarter of `queue_bytes` behind, or
+/// while messages of `publish` are queued.
 /// @par Example
 /// @code
 /// auto topics = net::or_throw(net::thread_pubsub::open(own_thread));

@@ -10,6 +10,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -38,12 +39,15 @@ private:
     struct application {
         net::pubsub pubsub;
         std::vector<net::subscription> subscriptions{};
+        net::event_listener deaths{};
     };
     struct publisher_log {
         peerkit::node_id id{};
         count_by_prefix published{};
         std::map<duration, std::size_t> burst_bytes{};
         duration checked_subscribers = duration::min();
+        std::set<peerkit::node_id> declared_dead{};
+        bool has_called_publish = false;
     };
     struct message {
         tests::node_run publisher;
@@ -67,6 +71,9 @@ private:
         latest_runs_[node.id()] = run;
         auto app = std::make_unique<application>(
             application{net::or_throw(net::pubsub::open(node, {.queue_bytes = queue_bytes}))});
+        app->deaths = node.add_event_handler([&dead = publishers_[run].declared_dead](peerkit::gossip::event const& e) {
+            if (e.kind == peerkit::gossip::event_kind::member_dead) dead.insert(e.subject);
+        });
         duration const work = draw(6) == 0 ? std::chrono::milliseconds{draw(3'000)} : duration{};
         for (std::size_t prefix = 0; prefix < prefixes.size(); ++prefix) {
             if (draw(prefixes[prefix] == "a/" ? 10 : 2) == 0) continue;
@@ -111,6 +118,7 @@ private:
         note_known_subscriptions(sent.publisher);
         sent.call.node = machine;
         if (waits) sent.call.timeout = one_of({1s, 20s});
+        sent.call.follows_publish = publishers_[sent.publisher].has_called_publish |= waits;
         for (subscription_log const& log : subscriptions_) {
             if (is_running(cluster_, log.subscriber) && sent.topic.starts_with(prefixes[log.prefix]))
                 ++sent.call.recipients;
@@ -199,6 +207,12 @@ private:
                       std::string{prefixes[log.prefix]} + "\", from node " + std::to_string(publisher.node);
         stream.published = publishers_[publisher].published[log.prefix];
         stream.both_running = is_running(cluster_, log.subscriber) && is_running(cluster_, publisher);
+        stream.was_declared_dead = publishers_[publisher].declared_dead.contains(publishers_[log.subscriber].id);
+        for (message const& sent : messages_) {
+            if (sent.publisher == publisher && sent.call.timeout && sent.call.succeeded() &&
+                sent.topic.starts_with(prefixes[log.prefix]))
+                stream.reliable.push_back(sent.position[log.prefix]);
+        }
         for (tests::topic_stream::arrival& arrival : stream.arrivals) {
             message const& sent = messages_[arrival.position];
             if (!sent.call.succeeded()) stream.has_foreign_message = true;

@@ -3,6 +3,7 @@
 #include <peerkit/net/pubsub.hpp>
 
 #include <asio/detached.hpp>
+#include <asio/post.hpp>
 #include <doctest/doctest.h>
 
 #include <cstddef>
@@ -10,6 +11,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "unit/net/nodes.hpp"
@@ -53,6 +55,21 @@ TEST_CASE("a subscriber gets all messages of a publisher that waits, in their or
     s.publish_much();
     REQUIRE(eventually(s.loop, [&] { return s.received.size() == s.published.size(); }));
     CHECK(s.received == s.published);
+}
+
+TEST_CASE("the event loop keeps running while a blocking handler works through a batch") {
+    publisher_and_subscriber s;
+    int handled = 0, handled_at_next_turn = 0;
+    auto const block = [&](topic_message const&) {
+        if (++handled == 1) asio::post(s.loop, [&] { handled_at_next_turn = handled; });
+        std::this_thread::sleep_for(5ms);
+    };
+    auto const block_in_coroutine = [&](topic_message const& m) -> asio::awaitable<void> { co_return block(m); };
+    SUBCASE("a function") { s.on_message = block; }
+    SUBCASE("a coroutine") { s.subscribed = s.of_b->subscribe("t/", block_in_coroutine).value(); }
+    for (int i = 0; i < 100; ++i) REQUIRE(s.of_a.publish_now("t/a", "x"));
+    REQUIRE(eventually(s.loop, [&] { return handled == 100 && handled_at_next_turn != 0; }));
+    CHECK(handled_at_next_turn <= 6);
 }
 
 TEST_CASE("a message names its topic and its publisher") {

@@ -52,10 +52,18 @@ public:
     /// Called whenever a batch request completes, since that may have freed queue space.
     std::function<void()> on_progress;
 
-    /// Evicts old messages to fit `size` bytes. Returns false if a live, unstalled subscriber still needs them.
-    [[nodiscard]] PEERKIT_DECL bool make_room(std::string_view topic, std::size_t size);
-    /// Appends the message to every matching channel, evicting the oldest messages if necessary.
-    PEERKIT_DECL void publish(std::string_view topic, byte_view payload);
+    /// How a message was published. A reliable one stays queued until every live, unstalled subscriber has it. A
+    /// best-effort one may also be evicted by another best-effort message.
+    enum class service : std::uint8_t { reliable, best_effort };
+
+    /// Evicts old messages to fit `size` bytes. Returns false if they have to stay.
+    [[nodiscard]] PEERKIT_DECL bool make_room(std::string_view topic, std::size_t size, service level);
+    /// Appends the message to every matching channel. Evicts the oldest messages if `make_room` has not.
+    PEERKIT_DECL void publish(std::string_view topic, byte_view payload, service level = service::best_effort);
+    /// Whether any queue may still hold a reliable message.
+    [[nodiscard]] bool holds_reliable() const noexcept { return holds_reliable_; }
+    /// Logs which subscriber keeps a full queue from draining, at most once a minute.
+    PEERKIT_DECL void report_full_queue(std::string_view topic);
 
     /// The live members that subscribe to a prefix of `topic`, sorted by id.
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> subscribers(std::string_view topic) const;
@@ -121,6 +129,7 @@ private:
         std::string prefix;
         topic_log log;
         std::uint64_t first_sequence = log.end().sequence;
+        stream_position reliable_end{};        ///< the end of the latest reliable message
         std::vector<cursor_pointer> cursors{}; ///< sorted by id, and laid out as a heap: see `first_child_of`
         std::uint64_t new_messages = 0;        ///< published since `last_flush`
         time_point last_flush{};               ///< when new messages were last scheduled for sending
@@ -158,7 +167,7 @@ private:
 
     /// Discounts a pause of this process, so that subscribers do not appear to have stalled during it.
     PEERKIT_DECL void discount_pause(time_point now);
-    [[nodiscard]] PEERKIT_DECL bool can_evict(channel const& chan, time_point now) const;
+    [[nodiscard]] PEERKIT_DECL bool can_evict(channel const& chan, time_point now, service level) const;
     PEERKIT_DECL void evict_oldest(channel& chan);
     [[nodiscard]] PEERKIT_DECL channel& largest_channel();
     /// Frees chunks that every subscriber has acknowledged, or that are past `retention` and may be evicted.
@@ -169,7 +178,7 @@ private:
     PEERKIT_DECL void enqueue(cursor_pointer const& sub);
     PEERKIT_DECL void send_queued();
     PEERKIT_DECL void defer_send(channel& chan, time_point until);
-    /// Pings the subscribers that are about to count as stalled. One that is idle is only waiting for the network.
+    /// Pings the subscribers whose acknowledgement is late. One that is idle is only waiting for the network.
     PEERKIT_DECL void check_progress(channel const& chan, time_point now);
     /// Sends an empty batch outside the pipeline, which the subscriber rejects while its handler is running.
     PEERKIT_DECL void ping(cursor_pointer const& sub, time_point now);
@@ -197,6 +206,8 @@ private:
     std::size_t in_flight_ = 0, probes_in_flight_ = 0, pings_in_flight_ = 0;
     stream_position high_water_{}; ///< new channels start here, so a recreated one never reuses sequence numbers
     time_point last_awake_ = never, next_sweep_ = time_point::min(), next_warning_ = time_point::min();
+    time_point next_full_warning_ = time_point::min();
+    bool holds_reliable_ = false;
 };
 
 } // namespace data::detail

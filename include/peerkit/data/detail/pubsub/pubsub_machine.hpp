@@ -62,8 +62,10 @@ public:
         publisher_.add_stats(all);
         return all;
     }
-    /// Counts messages that were delivered to this node but dropped on the way to their reader.
-    void count_dropped(std::string const& prefix, std::uint64_t messages) { subscriber_.count(prefix, 0, messages); }
+    /// Whether `publish_now` can fail, because a queue may hold messages that `publish` accepted.
+    [[nodiscard]] bool has_reliable_messages() const noexcept {
+        return publisher_.holds_reliable() || !waiting_.empty();
+    }
     /// @see net::node_base::add_backlog
     [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving);
 

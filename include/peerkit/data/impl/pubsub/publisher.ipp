@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DATA_IMPL_PUBSUB_PUBLISHER_IPP
 #define PEERKIT_DATA_IMPL_PUBSUB_PUBLISHER_IPP
 
+#include <peerkit/core/explain.hpp>
 #include <peerkit/data/detail/pubsub/publisher.hpp>
 #include <peerkit/gossip/error.hpp>
 
@@ -52,6 +53,12 @@ PEERKIT_DECL void publisher::on_tick() {
             group_.node().wake_at(chan.next_flush);
         it = is_behind || !chan.log.empty() ? std::next(it) : active_.erase(it);
     }
+    if (is_sweep || active_.empty()) {
+        holds_reliable_ = std::ranges::any_of(active_, [&](std::string const& prefix) {
+            channel const& chan = channels_.find(prefix)->second;
+            return chan.log.begin() < chan.reliable_end;
+        });
+    }
     send_queued();
     if (active_.empty())
         last_awake_ = never; // ticks stop while idle, which must not look like a pause
@@ -59,13 +66,14 @@ PEERKIT_DECL void publisher::on_tick() {
         group_.node().wake_at(next_sweep_);
 }
 
-PEERKIT_DECL bool publisher::make_room(std::string_view topic, std::size_t size) {
+PEERKIT_DECL bool publisher::make_room(std::string_view topic, std::size_t size, service level) {
+    if (level == service::best_effort && !holds_reliable_) return true; // `publish` evicts as needed
     bool has_room = true;
     std::size_t copies = 0;
     auto const try_evict = [&](channel& chan) {
         time_point const now = group_.node().now();
         discount_pause(now);
-        has_room = has_room && can_evict(chan, now);
+        has_room = has_room && can_evict(chan, now, level);
         if (has_room) evict_oldest(chan);
     };
     for_each_channel(*this, topic, [&](channel& chan) {
@@ -82,7 +90,7 @@ PEERKIT_DECL bool publisher::make_room(std::string_view topic, std::size_t size)
     return has_room;
 }
 
-PEERKIT_DECL void publisher::publish(std::string_view topic, byte_view payload) {
+PEERKIT_DECL void publisher::publish(std::string_view topic, byte_view payload, service level) {
     ++counters_.published;
     for_each_channel(*this, topic, [&](channel& chan) {
         time_point const now = group_.node().now();
@@ -101,9 +109,32 @@ PEERKIT_DECL void publisher::publish(std::string_view topic, byte_view payload) 
         std::size_t const before = chan.log.size();
         chan.log.append(topic.substr(chan.prefix.size()), payload, now);
         counters_.queued_bytes += chan.log.size() - before;
+        if (level == service::reliable) {
+            chan.reliable_end = chan.log.end();
+            holds_reliable_ = true;
+        }
         high_water_ = {std::max(high_water_.sequence, chan.log.end().sequence),
                        std::max(high_water_.offset, chan.log.end().offset)};
     });
+}
+
+PEERKIT_DECL void publisher::report_full_queue(std::string_view topic) {
+    time_point const now = group_.node().now();
+    if (now < next_full_warning_) return;
+    cursor const* slowest = nullptr;
+    auto const lag = [](cursor const& sub) { return sub.chan->log.end().offset - sub.acked.offset; };
+    for (std::string const& prefix : active_) {
+        for (cursor_pointer const& sub : channels_.find(prefix)->second.cursors) {
+            if (sub->is_alive && (slowest == nullptr || lag(*sub) > lag(*slowest))) slowest = sub.get();
+        }
+    }
+    if (slowest == nullptr) return;
+    next_full_warning_ = now + retention;
+    group_.node().notify(data_error::queue_full, "cannot publish to " + in_quotes(topic) + ": subscriber " +
+                                                     group_.node().display_name(slowest->member) + " is " +
+                                                     std::to_string(lag(*slowest)) + " bytes behind on " +
+                                                     in_quotes(slowest->chan->prefix) +
+                                                     "; see upgrade step \"Slow subscribers\"");
 }
 
 PEERKIT_DECL std::vector<node_id> publisher::subscribers(std::string_view topic) const {
@@ -197,9 +228,14 @@ PEERKIT_DECL void publisher::discount_pause(time_point now) {
     }
 }
 
-PEERKIT_DECL bool publisher::can_evict(channel const& chan, time_point now) const {
+PEERKIT_DECL bool publisher::can_evict(channel const& chan, time_point now, service level) const {
+    stream_position needed_end = chan.log.oldest_end();
+    if (level == service::best_effort) {
+        if (chan.reliable_end <= chan.log.begin()) return true;
+        needed_end = std::min(needed_end, chan.reliable_end);
+    }
     return std::ranges::none_of(chan.cursors, [&](cursor_pointer const& sub) {
-        return sub->acked < chan.log.oldest_end() && sub->is_alive && now - sub->last_progress < stall_timeout_;
+        return sub->acked < needed_end && sub->is_alive && now - sub->last_progress < stall_timeout_;
     });
 }
 
@@ -222,7 +258,7 @@ PEERKIT_DECL void publisher::trim(channel& chan, time_point now) {
     stream_position min_acked = chan.log.end();
     for (cursor_pointer const& sub : chan.cursors) min_acked = std::min(min_acked, sub->acked);
     while (!chan.log.empty()) {
-        bool const is_too_old = now - chan.log.oldest_time() > retention && can_evict(chan, now);
+        bool const is_too_old = now - chan.log.oldest_time() > retention && can_evict(chan, now, service::reliable);
         if (min_acked < chan.log.oldest_end() && !is_too_old) return;
         evict_oldest(chan);
     }
@@ -293,7 +329,8 @@ PEERKIT_DECL void publisher::check_progress(channel const& chan, time_point now)
         duration const silence = now - sub->last_progress;
         if (sub->in_flight == 0 && sub->failures == 0)
             sub->last_progress = now; // it is waiting for a request slot or for its parent
-        else if (silence >= stall_timeout_ / 4 && silence < stall_timeout_)
+        else if (silence >= stall_timeout_ / 4 ? silence < stall_timeout_
+                                               : silence >= rtt_sample_period && now >= sub->next_rtt_sample)
             ping(sub, now);
     }
 }

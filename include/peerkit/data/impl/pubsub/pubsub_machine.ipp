@@ -40,14 +40,19 @@ PEERKIT_DECL void pubsub_machine::unsubscribe(std::string const& prefix) {
 
 PEERKIT_DECL result<void> pubsub_machine::publish_now(std::string_view topic, byte_view payload) {
     if (auto const checked = check(topic, payload); !checked) return checked;
-    publisher_.publish(topic, payload);
+    if (!publisher_.make_room(topic, payload.size(), publisher::service::best_effort)) {
+        publisher_.report_full_queue(topic);
+        return fail(data_error::queue_full);
+    }
+    publisher_.publish(topic, payload, publisher::service::best_effort);
     return {};
 }
 
 PEERKIT_DECL bool pubsub_machine::try_publish(std::string_view topic, byte_view payload) {
     // A small message must not overtake a larger one that is waiting on the same topic.
-    if (waiting_.contains(topic) || !publisher_.make_room(topic, payload.size())) return false;
-    publisher_.publish(topic, payload);
+    if (waiting_.contains(topic) || !publisher_.make_room(topic, payload.size(), publisher::service::reliable))
+        return false;
+    publisher_.publish(topic, payload, publisher::service::reliable);
     return true;
 }
 
@@ -93,6 +98,7 @@ PEERKIT_DECL void pubsub_machine::on_tick() {
         auto const& [key, topic] = *deadlines_.begin();
         auto const [deadline, id] = key;
         if (deadline > group_.node().now()) break;
+        publisher_.report_full_queue(topic);
         complete(topic, id, fail(data_error::queue_full));
     }
     // A subscriber that stalls or dies frees space without sending a response.
@@ -123,8 +129,8 @@ PEERKIT_DECL void pubsub_machine::publish_waiting() {
         auto const& [id, call] = *it->second.begin();
         if (call.is_wanted && !call.is_wanted()) {
             complete(topic, id, fail(data_error::queue_full));
-        } else if (publisher_.make_room(topic, call.payload.size())) {
-            publisher_.publish(topic, call.payload);
+        } else if (publisher_.make_room(topic, call.payload.size(), publisher::service::reliable)) {
+            publisher_.publish(topic, call.payload, publisher::service::reliable);
             complete(topic, id, {});
         } else {
             ++it;

@@ -8,6 +8,7 @@
 
 #include <asio/awaitable.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -28,6 +29,8 @@ public:
     static constexpr std::size_t default_capacity = std::size_t{64} << 20U;
     /// The approximate memory use of a call, without its strings.
     static constexpr std::size_t overhead = 512;
+    /// How long consecutive calls may keep the event loop from running.
+    static constexpr std::chrono::milliseconds time_slice{20};
 
     struct options {
         std::function<void(asio::awaitable<void>)> spawn; ///< must not start the coroutine inline

@@ -4,6 +4,11 @@
 #define PEERKIT_NET_IMPL_IO_HANDLER_QUEUE_IPP
 
 #include <peerkit/net/detail/io/handler_queue.hpp>
+#include <peerkit/net/detail/io/virtual_time.hpp>
+
+#include <asio/post.hpp>
+#include <asio/this_coro.hpp>
+#include <asio/use_awaitable.hpp>
 
 #include <deque>
 #include <map>
@@ -72,7 +77,14 @@ PEERKIT_DECL handler_queue::call handler_queue::take(std::weak_ptr<handler_queue
 PEERKIT_DECL asio::awaitable<void> handler_queue::drain(std::weak_ptr<handler_queue> queue,
                                                         std::shared_ptr<backlog> waiting,
                                                         std::function<void()> on_exception) {
-    for (;;) {
+    auto const executor = co_await asio::this_coro::executor;
+    auto const clock = executor_clock::of(executor);
+    for (time_point yield_at = clock.now() + time_slice;;) {
+        // A coroutine that never suspends would otherwise block the node for the whole backlog.
+        if (clock.now() >= yield_at) {
+            co_await asio::post(executor, asio::use_awaitable);
+            yield_at = clock.now() + time_slice;
+        }
         call const current = take(queue, *waiting);
         if (!current) co_return;
         try {

@@ -34,11 +34,30 @@ public:
         if (link->is_closed()) return;
         staged.drain([this](auto topic, auto payload) { static_cast<void>(machine->publish_now(topic, payload)); });
     }
+    /// `publish_now` can fail once a queue holds messages of `publish`, and a staged message could not report that.
+    void suspend_staging() {
+        if (!std::exchange(is_staging, false)) return;
+        staged.set_open(false);
+        publish_staged();
+    }
+
+    /// Runs plain handlers in time slices, so that a slow one does not get the node declared dead.
+    void call_handlers(std::shared_ptr<detail::topic_handlers> const& subscriber, topic_batch const& batch,
+                       std::size_t first) {
+        time_point const deadline = link->now() + detail::handler_queue::time_slice;
+        std::size_t const next = subscriber->call_some(
+            batch, first, [&] { return !link->is_closed(); }, [&] { return link->now() >= deadline; });
+        if (next == 0) return;
+        detail::post_task(link->executor(), [weak = weak_from_this(), subscriber, batch, next] {
+            if (auto const self = weak.lock()) self->call_handlers(subscriber, batch, next);
+        });
+    }
 
     /// Publishes without a turn of the event loop, unless the caller has had its share of this one.
     [[nodiscard]] bool try_publish_inline(outgoing_message const& outgoing) {
         inline_bytes_ += outgoing.payload.size() + outgoing.topic.size();
         if (inline_bytes_ > max_inline_bytes || link->now() >= inline_until_) return false;
+        suspend_staging();
         auto const publish = [&] {
             return data::detail::pubsub_machine::check(outgoing.topic, outgoing.payload).map([&] {
                 return machine->try_publish(outgoing.topic, outgoing.payload);
@@ -78,10 +97,12 @@ public:
     detail::staged_messages staged;
     std::shared_ptr<void> staging_backlog;
     std::function<bool()> is_abandoned;
+    bool is_staging = false;
 
 private:
     static constexpr std::size_t max_inline_bytes = std::size_t{256} << 10U;
     static constexpr duration max_inline_time = std::chrono::microseconds{200};
+    static constexpr duration max_batch_time = std::chrono::milliseconds{1};
 
     /// Acknowledges its batch when destroyed, which may happen on any thread.
     struct unacked_batch {
@@ -113,6 +134,7 @@ private:
         }
         topic_batch const batch{
             unacked, {unacked->batch.from, unacked->batch.lost}, unacked->batch.prefix, unacked->batch.messages};
+        time_point const began = link->now();
         for (auto const& ticket : handlers.exact(unacked->batch.prefix)) {
             auto const handler = ticket.lock();
             try {
@@ -121,6 +143,8 @@ private:
                 link->report_exception(detail::handler_name(unacked->batch.prefix));
             }
         }
+        // The acknowledgement delivers the next batch, so let the event loop run first.
+        if (link->now() - began >= max_batch_time) detail::post_task(link->executor(), [unacked] {});
     }
 
     time_point next_gap_log_ = time_point::min(), inline_until_ = time_point::min();
@@ -168,9 +192,8 @@ PEERKIT_DECL result<subscription> pubsub::subscribe(std::string_view prefix, mes
     auto const handlers = std::make_shared<detail::topic_handlers>(
         std::move(on_message), std::move(on_gap),
         [&link = *state_->link, name = detail::handler_name(prefix)] { link.report_exception(name); });
-    auto batches = subscribe_batches(prefix, [handlers, &link = *state_->link](topic_batch const& batch) {
-        handlers->call(batch, [&] { return !link.is_closed(); });
-    });
+    auto batches = subscribe_batches(
+        prefix, [handlers, &self = *state_](topic_batch const& batch) { self.call_handlers(handlers, batch, 0); });
     if (!batches) return batches;
     return subscription{[handlers, inner = std::make_shared<subscription>(std::move(*batches))] {
         // Stops delivery even in the middle of a batch.
@@ -233,15 +256,12 @@ PEERKIT_DECL data::topic_counters const& pubsub::counters() const noexcept { ret
 
 PEERKIT_DECL std::map<std::string, data::prefix_stats> pubsub::stats() const { return state_->machine->stats(); }
 
-PEERKIT_DECL void pubsub::count_dropped(std::string const& prefix, std::uint64_t messages) {
-    state_->machine->count_dropped(prefix, messages);
-}
-
 PEERKIT_DECL void pubsub::report_gap(std::string_view prefix, data::topic_gap const& gap) {
     state_->report_gap(prefix, gap);
 }
 
 PEERKIT_DECL void pubsub::start_publish(state& self, outgoing_message outgoing, completer<void> const& done) {
+    self.suspend_staging();
     self.link->begin(done, [&] {
         data::detail::waiter<void> caller = self.link->make_waiter(done);
         self.machine->publish(std::move(outgoing.topic), std::move(outgoing.payload), outgoing.timeout,
@@ -264,6 +284,7 @@ PEERKIT_DECL void pubsub::set_abandoned_check(std::function<bool()> is_abandoned
 }
 
 PEERKIT_DECL void pubsub::enable_staging() {
+    state_->is_staging = true;
     state_->staged.set_open(true);
     state_->link->after_input = [&self = *state_](bool is_closed) {
         if (is_closed) self.staged.set_open(false);
@@ -282,7 +303,7 @@ PEERKIT_DECL bool pubsub::try_stage(std::string_view topic, byte_view payload) {
 PEERKIT_DECL result<void> pubsub::publish_after_staged(std::string_view topic, byte_view payload) {
     state_->publish_staged();
     auto const outcome = publish_now(topic, payload);
-    if (outcome) enable_staging(); // the node may have started after `open`
+    if (outcome && !state_->machine->has_reliable_messages()) enable_staging();
     return outcome;
 }
 

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include <cstddef>
+#include <string>
 
 #include <support/data_clusters.hpp>
 #include <support/lone_host.hpp>
@@ -101,8 +102,36 @@ TEST_CASE("publish_now evicts the oldest messages and reports the exact gap") {
     CHECK(received.payloads.back() == c.published.back());
 }
 
-TEST_CASE("a stalled subscriber stops exerting backpressure") {
-    topic_cluster c{3, small_queue};
+TEST_CASE("a subscriber loses nothing, however long it takes over a batch") {
+    for (peerkit::duration const time_per_batch : {3s, 20s, 100s}) {
+        topic_cluster c{2, small_queue};
+        c.apps[1].time_per_batch = time_per_batch;
+        for (int i = 0; i < 600; ++i)
+            REQUIRE(c.run(0, c.topics(0).publish("t/a", c.next_payload(1'000), 10min), 11min));
+        CHECK(c.has_all(1, 1h));
+    }
+}
+
+TEST_CASE("a stuck subscriber makes both kinds of publish fail, and is named") {
+    topic_cluster c{2, small_queue};
+    std::string notices;
+    c[0].on_notice([&](peerkit::discovery::notice const& notice) { notices += notice.text; });
+    c.apps[1].time_per_batch = 5min;
+    peerkit::result<void> outcome;
+    for (int i = 0; outcome && i < 1'000; ++i) outcome = c.run(0, c.topics(0).publish("t/a", c.next_payload(1'000)));
+    REQUIRE_FALSE(outcome);
+    CHECK(outcome.error() == peerkit::data::data_error::queue_full);
+    CHECK(notices.find("bytes behind on \"t/\"") != std::string::npos);
+    c.published.pop_back();
+    CHECK_FALSE(c.topics(0).publish_now("t/a", std::string(1'000, '.')));
+    c.apps[1].time_per_batch = 0s;
+    CHECK(c.has_all(1, 10min));
+    c.publish_now(1'000, 1'000);
+    c[0].on_notice(nullptr);
+}
+
+TEST_CASE("with a stall_timeout, a stalled subscriber stops exerting backpressure") {
+    topic_cluster c{3, {.queue_bytes = small_queue.queue_bytes, .stall_timeout = 2s}};
     c.apps[2].time_per_batch = 1h;
     auto const start = c.elapsed();
     c.publish(2'560);
