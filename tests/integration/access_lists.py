@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 import time
 import unittest
+import urllib.request
 
 from replaced_nodes import PATIENCE, PROGRAM, Node, main
 
@@ -45,6 +46,10 @@ class ThreeNodes(unittest.TestCase):
         wanted = [{self.ids[i] for i in one} for one in expected]
         return all(node.listens() for node in self.nodes) and [node.alive() for node in self.nodes] == wanted
 
+    def status(self, number):
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.nodes[number].api}/health", timeout=PATIENCE) as response:
+            return response.read().decode()
+
     def replace(self, name, *lines):
         """In one go, as docs/security.md advises."""
         new = self.where / "new"
@@ -59,28 +64,30 @@ class AccessLists(ThreeNodes):
             node.command += ["--allow-file", self.where / "allow"]
         self.start()
         self.until(lambda: self.sees({0, 1, 2}, {0, 1, 2}, {0, 1, 2}), "all see all")
-        self.replace("allow", self.ids[0], self.ids[1] + "  # stays")
-        self.until(lambda: self.sees({0, 1}, {0, 1}, {2}), "node 2 is alone")
+        self.replace("allow", "n2", self.ids[0], self.ids[1] + "  # stays")
+        self.until(lambda: self.sees({0, 1}, {0, 1}, {2}), "node 2 is alone, despite the typo")
+        self.assertIn('allow:1: "n2": write one node id', self.nodes[0].log.read_text())
+        self.assertIn("the list admits 2 ids", self.status(0))
 
-        self.replace("allow", "n2")
-        self.until(lambda: 'allow:1: "n2": write one node id' in self.nodes[0].log.read_text(), "the line is named")
         (self.where / "allow").unlink()
-        gone = "allow: No such file or directory; keeping the previous list"
-        self.until(lambda: gone in self.nodes[0].log.read_text(), "the missing file is named")
-        self.assertTrue(self.sees({0, 1}, {0, 1}, {2}))
+        self.until(lambda: self.sees({0}, {1}, {2}), "a missing list admits nobody")
+        self.assertIn("allow: No such file or directory", self.status(0))
 
         self.replace("allow", *self.ids)
         self.until(lambda: self.sees({0, 1, 2}, {0, 1, 2}, {0, 1, 2}), "all see all again, without a restart")
+        self.assertNotIn("the list admits", self.status(0))
 
     def test_a_node_on_the_deny_list_is_dropped_by_those_that_have_the_list(self):
         self.replace("deny")
         self.nodes[0].command += ["--deny-file", self.where / "deny"]
         self.start()
         self.until(lambda: self.sees({0, 1, 2}, {0, 1, 2}, {0, 1, 2}), "all see all")
-        self.replace("deny", self.ids[2])
+        self.replace("deny", "typo", self.ids[2])
         self.until(lambda: self.nodes[0].alive() == {self.ids[0], self.ids[1]}, "node 0 drops node 2")
         self.until(lambda: "(not admitted" in self.nodes[0].log.read_text(), "the line is logged")
         self.assertIn(self.ids[2], self.nodes[1].alive())
+        (self.where / "deny").unlink()
+        self.until(lambda: "No such file or directory; until it is fixed, the list denies 1 id" in self.status(0), "the ban stays")
 
     def test_a_list_that_cannot_be_used_ends_the_program_with_a_sentence(self):
         (self.where / "allow").write_text("# nobody\n")

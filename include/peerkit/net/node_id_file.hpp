@@ -18,9 +18,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// A file with one node id per line, in which `#` starts a comment. While the file is missing or invalid, the last good
-/// list stays in use. To replace it atomically, write another file and rename it. A pipe is read only once. A node
-/// manages such files itself if `node_config::allow_file` or `deny_file` is set.
+/// A file with one node id per line, in which `#` starts a comment. A faulty file never admits a node by mistake:
+/// an allow list shrinks to its valid lines, or to none if it is unreadable, and a deny list can only grow. To replace
+/// it atomically, write another file and rename it. A pipe is read only once. A node manages such files itself if
+/// `node_config::allow_file` or `deny_file` is set.
 /// @par Example
 /// @code
 /// net::node_id_file banned{"/etc/db/banned", net::node_id_file::use::banned};
@@ -44,20 +45,21 @@ public:
     /// Stores the path without reading the file.
     node_id_file(std::string path, use what) : path_{std::move(path)}, use_{what} {}
 
-    /// Reads the file now. After an error `ids()` is unchanged, and `fault()` describes the error.
+    /// Reads the file now. After an error, `ids()` is the safe reading of the file, and `fault()` describes the error.
     /// @par Errors
     /// those of `parse_node_ids`; `core_error::empty` for a file of allowed nodes without an id;
     /// `discovery_error::unavailable` (position: errno); `discovery_error::too_large`
     [[nodiscard]] PEERKIT_DECL result<void> read();
     /// Rereads the file if it has changed, and returns true if so. Call it about once a second. To avoid half-written
-    /// files, a change is read only after two consecutive calls have seen the same file state.
+    /// files, a change is read only after two consecutive calls have seen the same file state. An unreadable file is
+    /// retried on every call.
     [[nodiscard]] PEERKIT_DECL bool follow();
 
     /// Returns the path of the file.
     [[nodiscard]] std::string const& path() const noexcept { return path_; }
     /// Returns what the ids are used for.
     [[nodiscard]] use used_for() const noexcept { return use_; }
-    /// Returns the ids from the last successful read.
+    /// Returns the ids that are in force.
     [[nodiscard]] std::vector<node_id> const& ids() const noexcept { return ids_; }
     /// Returns the error of the latest `read`; none if it succeeded.
     [[nodiscard]] std::optional<error> const& trouble() const noexcept { return trouble_; }
@@ -65,7 +67,8 @@ public:
     [[nodiscard]] std::string const& fault() const noexcept { return fault_; }
 
 private:
-    [[nodiscard]] PEERKIT_DECL result<std::string> read_contents() const;
+    [[nodiscard]] PEERKIT_DECL result<std::string> read_contents();
+    PEERKIT_DECL void salvage(std::string contents);
     [[nodiscard]] PEERKIT_DECL result<void> reject(error const& failure, std::string message);
 
     std::string path_;
@@ -75,6 +78,8 @@ private:
     std::string fault_;
     std::optional<discovery::file_stamp> read_stamp_; ///< at the last read; none if the file was missing
     std::optional<discovery::file_stamp> seen_stamp_; ///< at the last call of `follow`
+    bool is_unreadable_ = false;
+    bool is_pipe_ = false;
 };
 
 } // namespace net

@@ -19,7 +19,8 @@ namespace node {
 /// A connectivity problem, as reported by `net::node::troubles` and `node_core::for_each_trouble`.
 ///
 /// `net::node::troubles` also reports problems with maps. These have a `data::data_error` in `why`, no `where`, and the
-/// whole message in `nodes`; `lasting` then marks a map that is not ready.
+/// whole message in `nodes`; `lasting` then marks a map that is not ready. Faulty access lists and dropped revocations
+/// likewise have no `where`.
 ///
 /// @par Example
 /// @code
@@ -37,9 +38,14 @@ struct trouble {
     time_point reported{};   ///< when it was last due to be logged; zero if never
     std::string nodes{};     ///< the two nodes that share `where`, or the member that has no path
 
+    /// Returns true if the problem concerns the connection to another node.
+    [[nodiscard]] bool has_peer() const noexcept {
+        return why.domain() != "data" && (where != ip_endpoint{} || nodes.empty() ||
+                                          why.domain() == domain_of<gossip::contact_error>::get().name);
+    }
     /// Returns the address and the reason as one sentence.
     [[nodiscard]] std::string message() const {
-        if (why.domain() == "data") return nodes;
+        if (!has_peer()) return nodes;
         std::string text = where.port != 0 ? where.to_string() : "a node at " + where.address.to_string();
         if (why.domain() == domain_of<gossip::contact_error>::get().name)
             text.append(" ").append(why.sentence());

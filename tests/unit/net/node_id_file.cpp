@@ -39,7 +39,7 @@ TEST_CASE("a change is read once two consecutive polls have seen it") {
     CHECK_FALSE(file.follow());
 }
 
-TEST_CASE("a missing or invalid file keeps the last good list and explains the error") {
+TEST_CASE("a missing or invalid file explains the error") {
     tests::scratch_directory const scratch;
     std::string const path = scratch.path("allow");
     scratch.write("allow", first_id);
@@ -53,11 +53,39 @@ TEST_CASE("a missing or invalid file keeps the last good list and explains the e
     CHECK(follows());
     CHECK(file.fault() == path + ": No such file or directory");
     CHECK(*file.trouble() == peerkit::discovery::discovery_error::unavailable);
-    CHECK(file.ids().front().to_string() == first_id);
+    CHECK(file.ids().empty());
     scratch.write("allow", second_id);
     CHECK(follows());
     CHECK_FALSE(file.trouble());
     CHECK(file.ids().front().to_string() == second_id);
+}
+
+TEST_CASE("no mistake in a list keeps a node in that the edit has taken out") {
+    std::string utf16 = "\xff\xfe";
+    for (char const c : second_id + "\r\n") utf16.append({c, '\0'});
+    auto const reread = [](node_id_file::use use, std::string const& text) {
+        tests::scratch_directory const scratch;
+        scratch.write("list", first_id);
+        node_id_file file{scratch.path("list"), use};
+        REQUIRE(file.read());
+        scratch.write("list", text);
+        CHECK_FALSE(file.read());
+        std::string ids;
+        for (peerkit::node_id const& id : file.ids()) ids += id.to_string();
+        return ids;
+    };
+    for (std::string const& text : {second_id + "\ndb1", "db1\n" + second_id, second_id + "\n// " + first_id,
+                                    second_id + '\n' + first_id.substr(1), second_id + "\xc2\xa0", utf16}) {
+        CAPTURE(text);
+        CHECK(reread(node_id_file::use::allowed, text) == second_id);
+        CHECK(reread(node_id_file::use::banned, text) == first_id + second_id);
+    }
+    for (std::string const& text : {second_id + " db2", '"' + second_id + "\",", first_id + second_id}) {
+        CAPTURE(text);
+        CHECK(reread(node_id_file::use::allowed, text).empty());
+        CHECK(reread(node_id_file::use::banned, text) == first_id + second_id);
+    }
+    CHECK(reread(node_id_file::use::allowed, "").empty());
 }
 
 TEST_CASE("an empty allow list is an error, but an empty ban list is not") {

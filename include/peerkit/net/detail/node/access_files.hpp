@@ -10,6 +10,7 @@
 #include <peerkit/gossip/access_lists.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/net/node_id_file.hpp>
+#include <peerkit/node/trouble.hpp>
 
 #include <iterator>
 #include <string>
@@ -20,7 +21,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 /// Mirrors the allow file and the deny file into `gossip::access_lists`. The allow file replaces the allow list, while
-/// the deny file adds to the application's own bans. An invalid file leaves its previous contents in force.
+/// the deny file adds to the application's own bans. See `node_id_file` for what a faulty file means.
 class access_files {
 public:
     /// @param allowed, banned file paths; empty if there is no such file
@@ -30,11 +31,13 @@ public:
     [[nodiscard]] bool empty() const noexcept { return allowed_.path().empty() && banned_.path().empty(); }
     /// Loads both files and applies them to `lists`. Fails as `node_id_file::read` does.
     [[nodiscard]] PEERKIT_DECL result<void> read(gossip::access_lists& lists);
-    /// Checks the files for changes; call it about once a second. Returns true if one has valid new contents, which
-    /// `update` then applies. Calls `warn` for each change that made a file invalid.
+    /// Checks the files for changes; call it about once a second. Returns true if one has changed, which `update`
+    /// then applies. Calls `warn` for each change that made a file invalid.
     [[nodiscard]] PEERKIT_DECL bool poll(discovery::notice_handler const& warn);
     /// Applies the files' current contents to `lists`, in place of their previous contents.
     PEERKIT_DECL void update(gossip::access_lists& lists);
+    /// Returns a problem for each faulty file.
+    [[nodiscard]] PEERKIT_DECL std::vector<peerkit::node::trouble> troubles() const;
 
 private:
     node_id_file allowed_;

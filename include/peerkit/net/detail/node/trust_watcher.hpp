@@ -56,6 +56,12 @@ public:
         co_return response;
     }
     [[nodiscard]] key_keeper& keys() noexcept { return keys_; }
+    /// Returns what may keep a node from being admitted or excluded as intended.
+    [[nodiscard]] std::vector<peerkit::node::trouble> troubles() const {
+        std::vector<peerkit::node::trouble> found = files_.troubles();
+        if (context_.logic().has_dropped_revocations()) found.push_back(dropped_revocations());
+        return found;
+    }
 
 private:
     void set_access(gossip::access_lists lists) {

@@ -8,6 +8,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
+/// Says what is wrong with a list, and what is in force meanwhile.
+[[nodiscard]] inline std::string describe_fault(node_id_file const& file) {
+    bool const allows = file.used_for() == node_id_file::use::allowed;
+    return file.fault() + "; until it is fixed, the list " + (allows ? "admits " : "denies ") +
+           std::to_string(file.ids().size()) + (file.ids().size() == 1 ? " id" : " ids") +
+           "; see upgrade step \"Faulty access lists\"";
+}
+
 PEERKIT_DECL result<void> access_files::read(gossip::access_lists& lists) {
     for (node_id_file* const file : {&allowed_, &banned_}) {
         if (file->path().empty()) continue;
@@ -21,10 +29,9 @@ PEERKIT_DECL bool access_files::poll(discovery::notice_handler const& warn) {
     bool changed = false;
     for (node_id_file* const file : {&allowed_, &banned_}) {
         if (file->path().empty() || !file->follow()) continue;
+        changed = true;
         if (auto const& failure = file->trouble())
-            warn({discovery::notice::severity::warning, *failure, file->fault() + "; keeping the previous list", true});
-        else
-            changed = true;
+            warn({discovery::notice::severity::warning, *failure, describe_fault(*file), true});
     }
     return changed;
 }
@@ -38,6 +45,14 @@ PEERKIT_DECL void access_files::update(gossip::access_lists& lists) {
     }
     lists.set_banned(std::move(ids));
     file_bans_.set_banned(banned_.ids());
+}
+
+PEERKIT_DECL std::vector<peerkit::node::trouble> access_files::troubles() const {
+    std::vector<peerkit::node::trouble> found;
+    for (node_id_file const* const file : {&allowed_, &banned_}) {
+        if (file->trouble()) found.push_back({.why = *file->trouble(), .times = 1, .nodes = describe_fault(*file)});
+    }
+    return found;
 }
 
 PEERKIT_DECL discovery::notice self_exclusion_warning(node_id const& self) {

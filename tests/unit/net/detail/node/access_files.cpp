@@ -49,7 +49,7 @@ TEST_CASE("reloading a file replaces its old ids but keeps the application's ban
           std::vector{number('4'), number('5'), number('6')});
 }
 
-TEST_CASE("an invalid line changes nothing and is reported once") {
+TEST_CASE("an invalid line lifts no ban, and is logged once and listed until it is fixed") {
     tests::scratch_directory const scratch;
     scratch.write("deny", line('1'));
     access_files files{"", scratch.path("deny")};
@@ -57,10 +57,17 @@ TEST_CASE("an invalid line changes nothing and is reported once") {
     REQUIRE(files.read(lists));
     scratch.write("deny", "who\n");
     std::vector<std::string> warnings;
-    CHECK_FALSE(reload(files, warnings));
+    CHECK(reload(files, warnings));
     CHECK_FALSE(reload(files, warnings));
     REQUIRE(warnings.size() == 1);
-    CHECK(warnings[0].ends_with("per line; keeping the previous list"));
+    CHECK(warnings[0].find("per line; until it is fixed, the list denies 1 id") != std::string::npos);
+    files.update(lists);
+    CHECK_FALSE(lists.admits(number('1')));
+    REQUIRE(files.troubles().size() == 1);
+    CHECK(files.troubles()[0].message() == warnings[0]);
+    scratch.write("deny", line('2'));
+    CHECK(reload(files, warnings));
+    CHECK(files.troubles().empty());
 }
 
 TEST_CASE("empty paths mean no files, and a missing file fails the first read") {
