@@ -4,6 +4,7 @@
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
 import json
 import os
+import shutil
 import signal
 import sqlite3
 import stat
@@ -24,12 +25,15 @@ class Memory(Case):
             "--state-dir", self.scratch / name, "--store", store, "--format", "json", *words, **more
         )
 
+    def seeds(self):
+        (self.scratch / "seeds").touch()
+        return "--discover", "file", "--peers-file", self.scratch / "seeds"
+
     def trio(self, store):
         """Three nodes that know each other through one of them."""
-        first = self.start("a", "--name", "a", store=store)
-        others = [
-            self.start(name, "--name", name, "--peers", f"127.0.0.1:{first.listen}", store=store) for name in "bc"
-        ]
+        first = self.start("a", "--name", "a", *self.seeds(), store=store)
+        (self.scratch / "seeds").write_text(f"127.0.0.1:{first.listen}\n")
+        others = [self.start(name, "--name", name, *self.seeds(), store=store) for name in "bc"]
         nodes = [first, *others]
         for node in nodes:
             until(lambda: set(node.states().values()) == {"alive"} and len(node.states()) == 3, "three meet", *nodes)
@@ -37,7 +41,8 @@ class Memory(Case):
 
     def back(self, store):
         """The same without a name, a port or a way to find anybody: all of it is in their stores."""
-        return [self.start(name, "--discover", "none", store=store) for name in "abc"]
+        (self.scratch / "seeds").write_text("")
+        return [self.start(name, *self.seeds(), store=store) for name in "abc"]
 
     def check_together(self, nodes, before):
         for node in nodes:
@@ -84,6 +89,31 @@ class Memory(Case):
         with sqlite3.connect(f"file:{self.scratch / 'a' / 'peerkit.sqlite'}?mode=ro", uri=True) as db:
             self.assertEqual(db.execute("SELECT value FROM settings WHERE name = 'name'").fetchone(), ("a",))
             self.assertEqual(db.execute("SELECT count(*) FROM peers WHERE sources != 0").fetchone(), (2,))
+
+    def test_saved_peers_belong_to_the_identity_and_the_discovery_settings(self):
+        for store in ["file", "sqlite"] if has_sqlite() else ["file"]:
+            first = self.node("--name", "seed")
+            seed = f"127.0.0.1:{first.listen}"
+            original = self.start(store, "--peers", seed, store=store)
+            until(lambda: len(original.states()) == 2, "two meet", original)
+            original.process.send_signal(signal.SIGTERM)
+            original.ended()
+            cases = [
+                (1, "--peers", seed),
+                (1, "--peers", f"127.0.0.1:1,{seed}"),
+                (0, "--peers", "127.0.0.1:1"),
+                (0, "--discover", "none"),
+                (0, "--peers", seed, "--identity-file", self.scratch / "other.key"),
+            ]
+            for number, (recalled, *words) in enumerate(cases):
+                with self.subTest(store=store, words=words):
+                    shutil.copytree(self.scratch / store, self.scratch / f"{store}{number}")
+                    copy = self.start(f"{store}{number}", *words, store=store)
+                    self.assertEqual(copy.health()["memory"]["recalled"], recalled)
+                    if not recalled:
+                        until(lambda: any("discarding 1 saved peer" in line for line in copy.log), "it is logged", copy)
+                    copy.process.kill()
+                    copy.ended()
 
     def test_the_incarnation_never_goes_back_however_often_a_node_is_killed(self):
         last = 0

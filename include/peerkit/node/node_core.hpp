@@ -96,7 +96,7 @@ struct node_options {
     /// Peers saved before the last restart, most recently active first; see `node_core::recollect`. The caller must
     /// have verified their signatures.
     std::vector<remembered_peer> remembered{};
-    std::size_t most_remembered = 1024; ///< maximum number of peers that `node_core::recollect` returns
+    std::size_t most_remembered = 1024; ///< limit for `node_core::recollect`, not counting revocations
     /// Set this if the host stores the contents of the `persist` action and then calls `on_kept`. The node sends
     /// nothing until then, but waits no longer than `start_order::store_patience`.
     bool has_store = false;
@@ -265,6 +265,10 @@ public:
     /// @param now      the current time
     /// @param clock_ms the same instant as Unix time, in milliseconds
     [[nodiscard]] PEERKIT_DECL std::vector<remembered_peer> const& recollect(time_point now, std::int64_t clock_ms);
+    /// Returns true if a revocation did not fit in the member table, or in the result of `recollect`.
+    [[nodiscard]] bool has_dropped_revocations() const noexcept {
+        return engine().revocations().dropped != 0 || remembered_.has_dropped_revocations();
+    }
 
     // Members and state.
 

@@ -6,6 +6,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/node/provenance_set.hpp>
+#include <peerkit/wire/record.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -21,6 +22,12 @@ struct remembered_peer {
     provenance_set sources{};        ///< how the node found it; never contains `stored`
     ip_endpoint last_endpoint{};     ///< where this node reached it last
     std::int64_t last_heard_ms = 0;  ///< when this node last received a packet from it: Unix time in milliseconds
+
+    /// Returns true if `record` is a revocation.
+    [[nodiscard]] bool is_revoked() const noexcept {
+        auto const parsed = wire::record_view::parse(record);
+        return parsed && parsed->revoked();
+    }
 
     [[nodiscard]] friend bool operator==(remembered_peer const&, remembered_peer const&) noexcept = default;
 };

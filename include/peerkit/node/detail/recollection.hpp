@@ -27,13 +27,18 @@ namespace node {
 /// What is worth writing down of other nodes. Everybody the engine knows is in it, the dead and those who said goodbye
 /// included: when all nodes of a network were stopped in good order, these are all there are to find it again. So are
 /// those of an earlier life who were not met in this one. Beyond `most` the ones heard longest ago are forgotten.
+/// Revocations do not count towards `most`, and are kept even if their identity is excluded.
 class recollection {
 public:
+    /// The capacity of a store. Revocations displace other peers to stay within it, and the oldest ones are kept.
+    static constexpr std::size_t max_revocations = 16384;
+
     /// `earlier`: what was written down in an earlier life.
     PEERKIT_DECL explicit recollection(std::size_t most, std::vector<remembered_peer> earlier = {});
 
     /// The most recently heard first.
     [[nodiscard]] std::vector<remembered_peer> const& peers() const noexcept { return peers_; }
+    [[nodiscard]] bool has_dropped_revocations() const noexcept { return has_dropped_revocations_; }
 
     /// Takes in everybody whom the engine knows now. `clock_ms` is the unix time of `now`. Walks through all members
     /// and copies their records; meant for every few seconds at most.
@@ -45,6 +50,7 @@ private:
 
     std::size_t most_;
     std::vector<remembered_peer> peers_;
+    bool has_dropped_revocations_ = false;
 };
 
 } // namespace node

@@ -30,6 +30,7 @@ PEERKIT_DECL void recollection::refresh(gossip::engine_core const& engine, candi
         remembered_peer& peer = at < peers_.size() ? peers_[at] : peers_.emplace_back();
         byte_view const record = m.record().bytes();
         if (!std::equal(record.begin(), record.end(), peer.record.begin(), peer.record.end())) {
+            if (!m.record().revoked() && peer.is_revoked()) return; // a full member table has evicted it
             peer.record.assign(record.begin(), record.end());
         }
         known_candidate const* const entry = book.find(m.id());
@@ -45,7 +46,7 @@ PEERKIT_DECL void recollection::refresh(gossip::engine_core const& engine, candi
     if (engine.guarded()) {
         std::erase_if(peers_, [&](remembered_peer const& peer) {
             auto const record = wire::record_view::parse(peer.record);
-            return record && !engine.admitted(record->id());
+            return record && !record->revoked() && !engine.admitted(record->id());
         });
     }
     trim();
@@ -56,7 +57,18 @@ PEERKIT_DECL void recollection::trim() {
         if (a.last_heard_ms != b.last_heard_ms) return a.last_heard_ms > b.last_heard_ms;
         return std::lexicographical_compare(a.record.begin(), a.record.end(), b.record.begin(), b.record.end());
     });
-    if (peers_.size() > most_) peers_.resize(most_);
+    if (peers_.size() <= most_) return;
+    auto const revocations = static_cast<std::size_t>(std::ranges::count_if(peers_, &remembered_peer::is_revoked));
+    std::size_t excess = revocations - std::min(revocations, max_revocations);
+    std::size_t room = std::min(most_, std::max(most_, max_revocations) - (revocations - excess));
+    has_dropped_revocations_ = has_dropped_revocations_ || excess != 0;
+    std::erase_if(peers_, [&](remembered_peer const& peer) {
+        bool const is_revoked = peer.is_revoked();
+        std::size_t& quota = is_revoked ? excess : room;
+        if (quota == 0) return !is_revoked;
+        --quota;
+        return is_revoked;
+    });
 }
 
 } // namespace node

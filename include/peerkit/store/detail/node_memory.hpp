@@ -13,6 +13,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/node/own_announcement.hpp>
 #include <peerkit/node/remembered_peer.hpp>
+#include <peerkit/store/detail/discovery_scope.hpp>
 #include <peerkit/store/error.hpp>
 #include <peerkit/store/stored_state.hpp>
 #include <peerkit/wire/record.hpp>
@@ -23,7 +24,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -45,20 +45,24 @@ struct node_memory {
     std::uint32_t left_out = 0;               ///< number of stored peers that are invalid
     std::uint32_t quarantined = 0;            ///< number of damaged files that were renamed
     std::optional<error> damage;              ///< what is wrong with the newest of them
+    std::size_t ignored_peers = 0;            ///< saved by another identity, or with other discovery settings
+    bool has_new_identity = false;
 };
 
-/// Returns what the node `self` of `network` may use of a stored state. Checks each record again. From the state of
-/// another node (a new identity in an old directory) it takes only the peers.
+/// Returns what the node `self` of `network` may use of a stored state. Checks each record again. Peers and
+/// registries are used only by the identity that saved them, and only if its discovery settings, `scope`, lead to the
+/// same cluster. Revocations hold for the whole network, and are always used.
 /// @par Errors
 /// `not_ours` if the state belongs to another network, so that it is not overwritten by mistake
 /// @code
 /// auto memory = store::recall(*loaded, id, network, &crypto::verify_record<crypto::ed25519_identity>);
 /// @endcode
 [[nodiscard]] PEERKIT_DECL result<node_memory> recall(loaded_state found, node_id const& self,
-                                                      network_id const& network, record_check verify);
+                                                      network_id const& network, record_check verify,
+                                                      detail::discovery_scope const& scope = detail::discovery_scope{});
 
 /// Adds what was found too late, because the store could not be read when the node started: peers and registries that
-/// `state` lacks, if there is room, and the higher incarnation.
+/// `state` lacks, if there is room, all revocations, and the higher incarnation.
 PEERKIT_DECL void add_earlier(stored_state& state, node_memory const& found);
 
 /// Returns the registries to store: the present one, then those that members announce, the most frequent first, then
@@ -81,7 +85,8 @@ template <typename Logic>
 /// @tparam Logic a `node::node_logic`
 template <typename Logic>
 [[nodiscard]] stored_state write_down(Logic& logic, std::vector<std::string> const& before, time_point now,
-                                      std::int64_t clock_ms) {
+                                      std::int64_t clock_ms,
+                                      detail::discovery_scope const& scope = detail::discovery_scope{}) {
     stored_state state;
     state.owner = logic.id();
     state.network = logic.engine().network();
@@ -95,6 +100,7 @@ template <typename Logic>
         advertised += (advertised.empty() ? "" : ",") + where.to_string();
     }
     state.settings["advertised"] = std::move(advertised);
+    state.settings[detail::discovery_scope::setting] = scope.to_string();
     state.registries = known_registries(logic, before);
     auto const& peers = logic.recollect(now, clock_ms);
     state.peers.assign(peers.data(), peers.data() + std::min(peers.size(), max_peers));

@@ -3,13 +3,18 @@
 #ifndef PEERKIT_STORE_IMPL_NODE_MEMORY_IPP
 #define PEERKIT_STORE_IMPL_NODE_MEMORY_IPP
 
+#include <peerkit/node/detail/recollection.hpp>
 #include <peerkit/store/detail/node_memory.hpp>
+
+#include <unordered_map>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace store {
 
+static_assert(max_peers >= node::recollection::max_revocations);
+
 PEERKIT_DECL result<node_memory> recall(loaded_state found, node_id const& self, network_id const& network,
-                                        record_check verify) {
+                                        record_check verify, detail::discovery_scope const& scope) {
     stored_state& state = found.state;
     node_memory made;
     made.quarantined = found.quarantined;
@@ -19,6 +24,11 @@ PEERKIT_DECL result<node_memory> recall(loaded_state found, node_id const& self,
     bool const same_node = state.owner == self;
     state.owner = self; // removes this node from the peers
     made.left_out = found.left_out + keep_verified(state, verify);
+    made.has_new_identity = !same_node;
+    if (!same_node || !scope.continues(state)) {
+        made.ignored_peers = std::erase_if(state.peers, [](stored_peer const& peer) { return !peer.is_revoked(); });
+        state.registries.clear();
+    }
     made.peers = std::move(state.peers);
     made.registries = std::move(state.registries);
     if (!same_node) return made;
@@ -41,12 +51,20 @@ PEERKIT_DECL void add_earlier(stored_state& state, node_memory const& found) {
             state.registries.push_back(text);
         }
     }
-    std::unordered_set<node_id> known{state.owner};
-    for (stored_peer const& peer : state.peers) known.insert(wire::record_view::trusted(peer.record).id());
+    auto const id_of = [](stored_peer const& peer) { return wire::record_view::trusted(peer.record).id(); };
+    std::unordered_map<node_id, std::size_t> places;
+    for (std::size_t i = 0; i < state.peers.size(); ++i) places.emplace(id_of(state.peers[i]), i);
     for (stored_peer const& peer : found.peers) {
-        if (state.peers.size() >= max_peers) return;
-        if (known.insert(wire::record_view::trusted(peer.record).id()).second) state.peers.push_back(peer);
+        if (id_of(peer) == state.owner) continue;
+        auto const [place, is_new] = places.emplace(id_of(peer), state.peers.size());
+        if (is_new)
+            state.peers.push_back(peer);
+        else if (peer.is_revoked() && !state.peers[place->second].is_revoked())
+            state.peers[place->second] = peer;
     }
+    if (state.peers.size() <= max_peers) return;
+    std::ranges::stable_partition(state.peers, &stored_peer::is_revoked);
+    state.peers.resize(max_peers);
 }
 
 } // namespace store

@@ -2,6 +2,8 @@
 // Tests of what is written down of a node, and what its next life believes of that.
 #include <peerkit/store/detail/node_memory.hpp>
 
+#include <peerkit/crypto/revocation.hpp>
+
 #include <peerkit/core/rng.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/signed_record.hpp>
@@ -113,7 +115,51 @@ TEST_CASE("the memory of another network is refused, not written over") {
     CHECK(memory.error() == store_error::not_ours);
 }
 
-TEST_CASE("a new identity in an old directory takes over the peers, and nothing that was the old one's own") {
+TEST_CASE("saved peers are used only while the discovery settings lead to the same cluster") {
+    using sources = std::vector<std::string>;
+    using store::detail::discovery_scope;
+    subject s;
+    s.know(puppet{2});
+    auto const keeps = [&](sources const& before, sources const& now, bool is_from_older_release = false) {
+        store::loaded_state found;
+        found.state = store::write_down(s.logic, {"r:1"}, start, clock_ms, discovery_scope{before});
+        REQUIRE(store::check_bounds(found.state));
+        if (is_from_older_release) found.state.settings.erase(discovery_scope::setting);
+        auto const memory = store::recall(found, puppet{1}.id(), network_id{}, verify, discovery_scope{now}).value();
+        CHECK(memory.incarnation != 0);
+        CHECK(memory.registries.size() == memory.peers.size());
+        CHECK(memory.ignored_peers + memory.peers.size() == 1);
+        return !memory.peers.empty();
+    };
+    CHECK(keeps({}, {}));
+    CHECK(keeps({"a", "b"}, {"b", "a"}));
+    CHECK(keeps({"a"}, {"a", "b"}));
+    CHECK(keeps({"a", "b"}, {"b"}));
+    CHECK(keeps({"a"}, {"seed " + puppet{2}.where.to_string()}));
+    CHECK(keeps({"a"}, {"b"}, true));
+    CHECK_FALSE(keeps({"a"}, {"b"}));
+    CHECK_FALSE(keeps({"self", "a"}, {"self", "b"}));
+    CHECK_FALSE(keeps({"a"}, {}));
+    CHECK_FALSE(keeps({}, {"b"}));
+    sources many;
+    for (int i = 0; i < 1'000; ++i) many.push_back(std::to_string(i));
+    CHECK(keeps(many, many));
+}
+
+TEST_CASE("every revocation is saved, and outlasts a new identity") {
+    subject s;
+    s.know(puppet{2});
+    for (std::uint64_t i = 3; i < 1'103; ++i)
+        REQUIRE(s.logic.introduce(crypto::sign_revocation(crypto::fake_identity{i}, {}).value(), start, s.out));
+    store::loaded_state found;
+    found.state = s.written();
+    CHECK(found.state.peers.size() == 1'101);
+    auto const memory = store::recall(found, puppet{2'000}.id(), network_id{}, verify).value();
+    CHECK(memory.ignored_peers == 1);
+    CHECK(subject{memory.peers}.logic.engine().revocations().accepted == 1'100);
+}
+
+TEST_CASE("a new identity in an old directory takes over nothing that was the old one's own") {
     subject s;
     s.know(puppet{2});
     store::loaded_state found;

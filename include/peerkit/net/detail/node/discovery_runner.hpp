@@ -37,6 +37,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
+/// Returns the places where a strategy looks for peers, including the seeds in its environment variables.
+[[nodiscard]] PEERKIT_DECL store::detail::discovery_scope scope_of(discovery::any_strategy const& strategy);
+
 /// Connects the core, which schedules discovery, to the `discovery_driver` that executes the strategy's effects. At
 /// most one run is in progress, and none starts once the node is leaving.
 class discovery_runner {
@@ -66,6 +69,7 @@ public:
         if (!search_again_) context_.spawn(run(context_.share(*this)));
     }
     [[nodiscard]] bool is_searching() const noexcept { return searching_; }
+    [[nodiscard]] store::detail::discovery_scope scope() const { return scope_of(strategy_); }
     void reverse_lookup(ip_address const& address) { context_.spawn(resolve(context_.share(*this), address)); }
     [[nodiscard]] PEERKIT_DECL peerkit::node::discovery_report explain();
     /// Logs why the node has no peers, once that has lasted a while and only if there are new findings.

@@ -41,13 +41,15 @@ struct opened_memory {
     store::node_memory earlier{}; ///< empty if nothing was found
     std::optional<error> trouble; ///< why it could not be read; it is read before the first write
     store::record_check verify = nullptr;
+    store::detail::discovery_scope scope{}; ///< of the node when it started
 };
 
 /// Reads what a node stored in its last run. Blocks until the store has answered.
 /// @par Errors `in_use` if another process uses the store, because both would use the same incarnations; `not_ours` if
 /// it belongs to another network. Other errors are in `trouble`, and the node starts without what was stored.
-[[nodiscard]] PEERKIT_DECL result<opened_memory> open_memory(store::any_store where, node_id const& self,
-                                                             network_id const& network, store::record_check verify);
+[[nodiscard]] PEERKIT_DECL result<opened_memory> open_memory(
+    store::any_store where, node_id const& self, network_id const& network, store::record_check verify,
+    store::detail::discovery_scope scope = store::detail::discovery_scope{});
 
 /// Keeps one store up to date. Call all functions on the node's executor. The store is called on an `io_worker`, one
 /// call at a time, with a copy of the state. If the node stops during a write, the thread finishes the write and then
@@ -59,7 +61,7 @@ struct opened_memory {
 /// written. A store of another network is not overwritten.
 class memory_keeper : public std::enable_shared_from_this<memory_keeper> {
 public:
-    using notice_teller = std::function<void(discovery::notice const&)>;
+    using notice_teller = discovery::notice_handler;
     /// Returns the state to write. Called on the executor.
     using state_maker = std::function<store::stored_state()>;
 
@@ -77,6 +79,15 @@ public:
     void touch() {
         if (!std::exchange(dirty_, true) && make_ && !writing_) arm(wait_);
     }
+    /// Saves new revocations at once, but not a flood of them more often than other changes.
+    /// @param accepted `gossip::revocation_counts::accepted`
+    void on_revocations(std::uint64_t accepted, time_point now) {
+        revocations_ = accepted;
+        if (now < next_urgent_save_) return touch();
+        next_urgent_save_ = now + wait_;
+        save_now();
+    }
+    [[nodiscard]] std::uint64_t revocations() const noexcept { return revocations_; }
     /// Writes as soon as the write under way, if there is one, has ended.
     PEERKIT_DECL void save_now();
     /// Writes once more and waits for it, but no longer than `patience`.
@@ -92,11 +103,12 @@ public:
 private:
     /// The store, which one write at a time uses.
     struct writer {
-        writer(store::any_store to, store::record_check check, bool failed)
-            : where{std::move(to)}, verify{check}, unread{failed} {}
+        writer(store::any_store to, store::record_check check, store::detail::discovery_scope initial, bool failed)
+            : where{std::move(to)}, verify{check}, scope{std::move(initial)}, unread{failed} {}
         [[nodiscard]] PEERKIT_DECL result<void> save(store::stored_state& state);
         store::any_store where;
         store::record_check verify;
+        store::detail::discovery_scope scope;
         bool unread;                            ///< it could not be read so far
         std::optional<store::node_memory> late; ///< its content, if that was read after the start
     };
@@ -125,6 +137,10 @@ private:
     std::shared_ptr<gate> flushed_;
     std::uint64_t covered_ = 0; ///< incarnations up to this one are in the store
     duration wait_ = gap;
+    std::uint64_t revocations_ = 0;
+    time_point next_urgent_save_ = time_point::min();
+    std::size_t ignored_peers_ = 0;
+    bool has_new_identity_ = false;
     bool dirty_ = false;
     bool writing_ = false;
     bool hurried_ = false; ///< another write follows the one under way at once

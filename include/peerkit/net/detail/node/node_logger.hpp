@@ -36,6 +36,14 @@ namespace net::detail {
             is_contact_error ? problem.why : error{gossip::contact_error::not_connected}, problem.message()};
 }
 
+/// Returns the problem of a node that had no room for a revocation.
+[[nodiscard]] inline peerkit::node::trouble dropped_revocations() {
+    return {.why = gossip::gossip_error::table_full,
+            .times = 1,
+            .nodes = "a revocation did not fit in the member table (max_members) or the store (16,384 records), so its "
+                     "identity could rejoin; put the revoked identities on the deny list"};
+}
+
 /// Calls the handler set with `node_base::on_notice`, unless the node has stopped. Peers must not be able to flood the
 /// log, so connectivity problems are deduplicated, and handler and send failures are rate limited.
 class node_logger {
@@ -83,6 +91,7 @@ private:
     node_context& context_;
     std::shared_ptr<discovery::notice_handler const> handler_;
     time_point last_problem_at_{};
+    bool has_logged_revocations_ = false;
     std::vector<peerkit::node::trouble> logged_problems_;
     rate_limit failed_handlers_, failed_sends_;
 };

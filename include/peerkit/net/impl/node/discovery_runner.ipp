@@ -4,10 +4,29 @@
 #define PEERKIT_NET_IMPL_NODE_DISCOVERY_RUNNER_IPP
 
 #include <peerkit/discovery/detail/answers.hpp>
+#include <peerkit/discovery/peers_text.hpp>
 #include <peerkit/net/detail/node/discovery_runner.hpp>
+
+#include <cstdlib>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
+
+PEERKIT_DECL store::detail::discovery_scope scope_of(discovery::any_strategy const& strategy) {
+    constexpr std::string_view variable = "environment ";
+    std::vector<std::string> listed, sources;
+    strategy.append_sources(listed);
+    for (std::string& source : listed) {
+        if (!source.starts_with(variable)) {
+            sources.push_back(std::move(source));
+        } else if (char const* const seeds = std::getenv(source.substr(variable.size()).c_str())) {
+            auto const parsed = discovery::parse_peers(seeds);
+            for (std::size_t i = 0; parsed && i < parsed->entries.size(); ++i)
+                sources.push_back("seed " + parsed->entries[i].there.to_string());
+        }
+    }
+    return store::detail::discovery_scope{sources};
+}
 
 PEERKIT_DECL discovery_runner::discovery_runner(node_context& context, node_logger& logger, options settings)
     : context_{context}, logger_{logger}, strategy_{std::move(settings.strategy)},

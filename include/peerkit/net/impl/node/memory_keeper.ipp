@@ -9,11 +9,11 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 PEERKIT_DECL result<opened_memory> open_memory(store::any_store where, node_id const& self, network_id const& network,
-                                               store::record_check verify) {
-    opened_memory made{std::move(where), {}, std::nullopt, verify};
+                                               store::record_check verify, store::detail::discovery_scope scope) {
+    opened_memory made{std::move(where), {}, std::nullopt, verify, std::move(scope)};
     auto found = made.where.load();
     if (found) {
-        auto earlier = store::recall(std::move(*found), self, network, verify);
+        auto earlier = store::recall(std::move(*found), self, network, verify, made.scope);
         if (!earlier) return fail(earlier.error());
         made.earlier = std::move(*earlier);
     } else if (found.error() == store::store_error::in_use) {
@@ -27,10 +27,13 @@ PEERKIT_DECL result<opened_memory> open_memory(store::any_store where, node_id c
 PEERKIT_DECL memory_keeper::memory_keeper(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
                                           opened_memory from)
     : executor_{std::move(executor)}, stop_{std::move(stop)},
-      store_{std::make_shared<writer>(std::move(from.where), from.verify, from.trouble.has_value())},
+      store_{std::make_shared<writer>(std::move(from.where), from.verify, std::move(from.scope),
+                                      from.trouble.has_value())},
       registries_{std::move(from.earlier.registries)}, timer_{executor_}, hook_{stop_, [this] { end(); }} {
     status_.store = std::string{store_->where.name()};
     status_.recalled = from.earlier.peers.size();
+    ignored_peers_ = from.earlier.ignored_peers;
+    has_new_identity_ = from.earlier.has_new_identity;
     status_.left_out = from.earlier.left_out;
     status_.trouble = from.trouble;
     damage_ = from.earlier.damage;
@@ -44,6 +47,15 @@ PEERKIT_DECL void memory_keeper::begin(state_maker make, notice_teller tell, std
     if (damage_) warn(*damage_, "ignoring the damaged part of the saved state");
     if (std::size_t const count = status_.left_out; count != 0)
         warn({store::store_error::bad_field, count, "peers"}, std::to_string(count) + " saved peers were skipped");
+    if (auto const call = tell_; call && ignored_peers_ != 0) {
+        call({discovery::notice::severity::warning,
+              {store::store_error::not_ours, ignored_peers_, "peers"},
+              "discarding " + std::to_string(ignored_peers_) + (ignored_peers_ == 1 ? " saved peer" : " saved peers") +
+                  ", because " +
+                  (has_new_identity_ ? "the node has a new identity" : "the discovery settings have changed") +
+                  "; see upgrade step \"Saved peers\"",
+              true});
+    }
 }
 
 PEERKIT_DECL void memory_keeper::announced(std::uint64_t incarnation) {
@@ -83,7 +95,7 @@ PEERKIT_DECL result<void> memory_keeper::writer::save(store::stored_state& state
     if (unread) {
         auto found = where.load();
         if (!found) return fail(found.error());
-        auto memory = store::recall(std::move(*found), state.owner, state.network, verify);
+        auto memory = store::recall(std::move(*found), state.owner, state.network, verify, scope);
         if (!memory) return fail(memory.error());
         late = std::move(*memory);
         unread = false;

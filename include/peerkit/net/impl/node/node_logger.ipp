@@ -29,6 +29,10 @@ PEERKIT_DECL void node_logger::emit(discovery::notice const& notice) {
 }
 
 PEERKIT_DECL void node_logger::emit_new_problems() {
+    if (context_.logic().has_dropped_revocations() && !std::exchange(has_logged_revocations_, true)) {
+        peerkit::node::trouble const problem = dropped_revocations();
+        emit({discovery::notice::severity::warning, problem.why, problem.message(), true});
+    }
     if (context_.logic().last_trouble() <= last_problem_at_) return;
     time_point const last_check = std::exchange(last_problem_at_, context_.logic().last_trouble());
     std::vector<peerkit::node::trouble> new_problems;
