@@ -138,6 +138,11 @@ static_assert(gossip::admits_every_node<inherits_admits>());
 static_assert(declares_admits_all::admits_all && !gossip::admits_every_node<declares_admits_all>());
 static_assert(!gossip::admits_every_node<clears_admits_all>());
 static_assert(!gossip::admits_every_node<admits_nothing_said>());
+static_assert(gossip::detail::accepts_every_record<gossip::accept_announcements> &&
+              gossip::detail::accepts_every_record<gossip::allow_list> &&
+              gossip::detail::accepts_every_record<refuses_statically>);
+static_assert(!gossip::detail::accepts_every_record<gossip::require_announced_source> &&
+              !gossip::detail::accepts_every_record<admits_nothing_said>);
 
 template <typename Handler>
 using stage_of = tests::basic_stage<gossip::engine<tests::fake_policies<Handler>>>;

@@ -390,13 +390,15 @@ class Revocations(Case):
         self.start(*self.flags, client=self.client)
         self.assertFalse(self.can_exchange(self.stolen))
 
-    def test_a_revocation_is_forgotten_once_the_lists_exclude_its_identity(self):
+    def test_a_revocation_is_kept_while_the_lists_exclude_its_identity(self):
         self.revoke()
         self.assertFalse(self.can_exchange(self.stolen))
         self.allow(self.successor)
         self.successor.join(self.node.listen)
         self.allow(self.stolen)
-        eventually(lambda: self.can_exchange(self.stolen), "the identity is admitted again")
+        eventually(lambda: not self.node.state_of(self.successor), "the new list is in force")
+        self.assertFalse(self.can_exchange(self.stolen))
+        self.assertEqual(self.node.state_of(self.stolen), "left")
 
 
 if __name__ == "__main__":

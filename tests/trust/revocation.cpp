@@ -61,6 +61,43 @@ TEST_CASE("a node remembers a revocation longer than it remembers members that l
     CHECK_FALSE(node.state_of(node.second));
 }
 
+TEST_CASE("a revocation outlasts the exclusion of its identity, whichever came first") {
+    for (bool const is_excluded_first : {false, true}) {
+        cluster node;
+        if (is_excluded_first) node.allow({node.second.id()});
+        node.tell(revocation_of(node.first));
+        node.allow({node.second.id()});
+        node.allow({node.first.id(), node.second.id()});
+        node.introduce(node.first);
+        CHECK(node.state_of(node.first) == member_state::left);
+    }
+}
+
+TEST_CASE("the revocation of an excluded identity neither admits nor blocks a successor") {
+    cluster node;
+    puppet &outsider = node.add(3), &heir = node.add(4);
+    node.allow({node.first.id(), node.second.id()});
+    node.tell(revocation_of(outsider, heir.id()));
+    node.introduce(heir);
+    CHECK_FALSE(node.state_of(heir));
+    node.tell(revocation_of(node.first, heir.id()));
+    node.introduce(heir);
+    CHECK(node.state_of(heir) == member_state::alive);
+}
+
+TEST_CASE("a revocation that finds the member table full is counted as dropped") {
+    gossip::tunables small = quiet();
+    small.max_members = 2;
+    stage node{small};
+    node.add_member(1);
+    bytes const revocation = revocation_of(node.add(2));
+    auto const added =
+        node.call([&](auto& engine, auto now, auto& out) { return engine.introduce(revocation, now, out); });
+    REQUIRE_FALSE(added);
+    CHECK(added.error() == gossip::gossip_error::table_full);
+    CHECK(node->revocations().dropped == 1);
+}
+
 TEST_CASE("neither an operator nor a member can prune a revocation") {
     cluster node;
     node.tell(revocation_of(node.first));

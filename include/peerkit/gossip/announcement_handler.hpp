@@ -7,6 +7,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/derived_policy.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <algorithm>
@@ -47,7 +48,8 @@ concept HasAdmits = requires(T const& handler, node_id const& id) {
 /// refusal counts as `gossip_error::refused_by_handler`. If the announcement is a change of a member, the member is
 /// dropped with the cause `not_admitted`, unless the handler refused only the way on which the announcement came. It
 /// can come back with an announcement that is accepted. `record` is valid during the call. The handler is asked about
-/// known announcements only after `recheck_access`, and never about those of this node itself.
+/// known announcements only after `recheck_access`, and never about revocations or this node's own. It may be asked
+/// more than once about the same record. A node is served only after its record has been accepted.
 template <typename T>
 concept HasOnAnnouncement = requires(T& handler, wire::record_view const& record, announcement_context const& context) {
     { handler.on_announcement(record, context) } noexcept -> std::same_as<verdict>;
@@ -65,6 +67,21 @@ struct admits_lookup : T, with_admits {};
 /// the first is private, overloaded or a template. A final class cannot be examined this way.
 template <typename T>
 concept OmitsAdmits = std::is_class_v<T> && !std::is_final_v<T> && requires { &admits_lookup<T>::admits; };
+
+template <typename T>
+concept InheritsAdmits = std::same_as<decltype(&T::admits), decltype(&T::built_in::admits)>;
+template <typename T>
+concept InheritsOnAnnouncement = std::same_as<decltype(&T::on_announcement), decltype(&T::built_in::on_announcement)>;
+
+/// Whether `T` has a function that is spelt almost like one that it inherits or omits.
+template <typename T>
+concept MisspellsAdmits =
+    (OmitsAdmits<T> || InheritsAdmits<T>) && requires(T& handler, node_id const& id) { handler.admit(id); };
+template <typename T>
+concept MisspellsOnAnnouncement = InheritsOnAnnouncement<T> && requires(T& handler, wire::record_view const& record,
+                                                                        announcement_context const& context) {
+    handler.on_announce(record, context);
+};
 
 } // namespace detail
 
@@ -107,6 +124,12 @@ consteval bool check_announcement_handler() {
                   "peerkit: an announcement handler needs `verdict on_announcement(wire::record_view const&, "
                   "announcement_context const&) noexcept`, or the base class `accept_announcements`; "
                   "see docs/policies.md");
+    static_assert(!(detail::DerivedPolicy<T> && detail::InheritsAdmits<T> && detail::InheritsOnAnnouncement<T>),
+                  "peerkit: this announcement handler replaces neither `admits` nor `on_announcement` of its base "
+                  "class; check their spelling; see upgrade step \"Misspelt policy functions\"");
+    static_assert(!detail::MisspellsAdmits<T> && !detail::MisspellsOnAnnouncement<T>,
+                  "peerkit: a node never calls `admit` or `on_announce`; the functions are named `admits` and "
+                  "`on_announcement`; see upgrade step \"Misspelt policy functions\"");
     return true;
 }
 
@@ -117,6 +140,7 @@ consteval bool check_announcement_handler() {
 /// static_assert(std::same_as<net::node::policies::announcements, gossip::accept_announcements>);
 /// @endcode
 struct accept_announcements {
+    using built_in = accept_announcements;   ///< lets the policy checks recognise a derived class
     static constexpr bool admits_all = true; ///< see `admits_every_node`
     /// Returns true.
     [[nodiscard]] bool admits(node_id const&) const noexcept { return true; }
@@ -159,7 +183,8 @@ private:
 /// using policies = net::node::policies::with_announcements<gossip::require_announced_source>;
 /// @endcode
 struct require_announced_source {
-    static constexpr bool admits_all = true; ///< see `admits_every_node`
+    using built_in = require_announced_source; ///< lets the policy checks recognise a derived class
+    static constexpr bool admits_all = true;   ///< see `admits_every_node`
     /// Returns true.
     [[nodiscard]] bool admits(node_id const&) const noexcept { return true; }
     /// Refuses an announcement that comes directly from an address that it does not contain.
@@ -186,11 +211,18 @@ concept UsesAdmitsOf = requires {
 template <typename T>
 inline constexpr bool skips_admits = UsesAdmitsOf<T, accept_announcements> || UsesAdmitsOf<T, require_announced_source>;
 
+/// True if the handler's `on_announcement` is one of the library's that accept every record.
+template <typename T>
+inline constexpr bool accepts_every_record = requires {
+    requires std::same_as<decltype(&T::on_announcement), decltype(&accept_announcements::on_announcement)> ||
+                 std::same_as<decltype(&T::on_announcement), decltype(&allow_list::on_announcement)>;
+};
+
 } // namespace detail
 
 /// Returns true if `admits_all` is true and the handler's `admits` is that of `accept_announcements` or
-/// `require_announced_source`. The engine then skips the call, and responds to nodes before they have proven their
-/// identity. An `admits` of your own is always called, whatever `admits_all` says.
+/// `require_announced_source`. The engine then skips the call. An `admits` of your own is always called, whatever
+/// `admits_all` says.
 template <typename T>
 [[nodiscard]] consteval bool admits_every_node() noexcept {
     return detail::skips_admits<T>;

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/derived_policy.hpp>
 #include <peerkit/membership/member_table.hpp>
 
 #include <bit>
@@ -63,6 +64,16 @@ concept HasExchangeOpening = requires(T const& policy, exchange_reason reason) {
 template <typename T>
 concept AntiEntropy = HasExchangePeriod<T> && HasExchangeOffer<T> && HasExchangeOpening<T>;
 
+namespace detail {
+
+template <typename T>
+concept ReplacesNoExchangeMember =
+    DerivedPolicy<T> && std::same_as<decltype(&T::period), decltype(&T::built_in::period)> &&
+    std::same_as<decltype(&T::offers), decltype(&T::built_in::offers)> &&
+    std::same_as<decltype(&T::opening), decltype(&T::built_in::opening)>;
+
+} // namespace detail
+
 /// Returns true if `T` is an `AntiEntropy` policy. Otherwise the program does not compile, and the compiler's message
 /// names what is missing.
 template <typename T>
@@ -77,12 +88,16 @@ consteval bool check_anti_entropy() {
     static_assert(HasExchangeOpening<T>,
                   "peerkit: an anti-entropy policy needs `exchange_opening opening(exchange_reason) const noexcept`; "
                   "see docs/policies.md");
+    static_assert(!detail::ReplacesNoExchangeMember<T>,
+                  "peerkit: this anti-entropy policy replaces no function of its base class; check their spelling; "
+                  "see upgrade step \"Misspelt policy functions\"");
     return true;
 }
 
 /// Compares digests first and sends only what differs. This is the default. If two members know the same, an exchange
 /// is two small datagrams, whatever the size of the cluster.
 struct digest_ranges {
+    using built_in = digest_ranges; ///< lets the policy checks recognise a derived class
     /// Returns half of `base`.
     [[nodiscard]] duration period(duration base, std::size_t) const noexcept { return base / 2; }
     /// Returns true.
@@ -95,6 +110,7 @@ struct digest_ranges {
 
 /// Sends everything in both directions at each exchange, as push/pull of memberlist does.
 struct full_state {
+    using built_in = full_state; ///< lets the policy checks recognise a derived class
     /// Returns `base` for up to 32 members, and one `base` more each time their number doubles.
     [[nodiscard]] duration period(duration base, std::size_t members) const noexcept {
         return members <= 32 ? base : base * static_cast<duration::rep>(std::bit_width((members - 1) / 32) + 1);

@@ -37,6 +37,7 @@ namespace gossip {
 /// @endcode
 class corroborated {
 public:
+    using built_in = corroborated; ///< lets the policy checks recognise a derived class
     static constexpr detector_traits traits{watching::ring, accusing::quietly, burying::after_a_look};
     /// Number of accusers, this node included, that leads to the shortest time to refute.
     static constexpr unsigned accusers = 4;

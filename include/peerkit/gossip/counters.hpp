@@ -79,6 +79,12 @@ struct counters {
     void refuse(gossip_error why) noexcept { ++refusals[static_cast<std::size_t>(why)]; }
 };
 
+/// What has happened to revocations since a node started.
+struct revocation_counts {
+    std::uint64_t accepted = 0; ///< a host with a store saves its state when this grows
+    std::uint64_t dropped = 0;  ///< refused or evicted because the member table was full
+};
+
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

@@ -6,6 +6,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/derived_policy.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/suspicion.hpp>
 #include <peerkit/wire/record.hpp>
@@ -196,6 +197,25 @@ struct no_self_health {
 template <typename T>
 concept FailureDetector = HasDetectorTraits<T> && HasProbePlan<T> && HasSuspicionTime<T> && HasSelfHealth<T>;
 
+namespace detail {
+
+template <typename T>
+concept ReplacesNoDetectorMember =
+    DerivedPolicy<T> && std::same_as<decltype(&T::plan), decltype(&T::built_in::plan)> &&
+    std::same_as<decltype(&T::period), decltype(&T::built_in::period)> &&
+    std::same_as<decltype(&T::suspicion), decltype(&T::built_in::suspicion)> &&
+    std::same_as<decltype(&T::answered), decltype(&T::built_in::answered)> &&
+    std::same_as<decltype(&T::failed), decltype(&T::built_in::failed)> &&
+    std::same_as<decltype(&T::refuted), decltype(&T::built_in::refuted)> &&
+    std::same_as<decltype(&T::confirmed), decltype(&T::built_in::confirmed)> &&
+    std::same_as<decltype(&T::sound), decltype(&T::built_in::sound)> &&
+    (!HasMemberSuspicion<T> || std::same_as<decltype(&T::suspicion_for), decltype(&T::built_in::suspicion_for)>) &&
+    (T::traits.watch == T::built_in::traits.watch) && (T::traits.accuse == T::built_in::traits.accuse) &&
+    (T::traits.bury == T::built_in::traits.bury) &&
+    ((T::traits.watch != watching::heartbeats) || (T::silence == T::built_in::silence));
+
+} // namespace detail
+
 /// Returns true if `T` is a `FailureDetector`. Otherwise the program does not compile, and the compiler's message names
 /// what is missing.
 template <typename T>
@@ -220,6 +240,9 @@ consteval bool check_failure_detector() {
         "peerkit: a failure detector's optional `suspicion_for` must be `membership::suspicion_time "
         "suspicion_for(tunables const&, suspected_member const&, membership::suspicion_time) const "
         "noexcept`; see docs/policies.md");
+    static_assert(!detail::ReplacesNoDetectorMember<T>,
+                  "peerkit: this failure detector replaces no member of its base class; check their spelling; "
+                  "see upgrade step \"Misspelt policy functions\"");
     return true;
 }
 

@@ -100,6 +100,10 @@ public:
 private:
     static constexpr bool has_pair_keys = crypto::PairSealing<sealing>;
 
+    // The concepts alone do not catch a misspelt function, and `Policies` need not be a `gossip::policies`.
+    static_assert(check_announcement_handler<announcements>() && check_anti_entropy<anti_entropy>() &&
+                  check_failure_detector<detector>());
+
     // These parts of a sealing policy are optional, but a mistake in one must not silently weaken the encryption.
     static_assert(
         has_pair_keys || !crypto::detail::DeclaresBeginRun<sealing>,
@@ -114,6 +118,7 @@ private:
         made.keys_streams = crypto::StreamSealing<sealing>;
         if constexpr (detector::traits.watch == watching::heartbeats) made.silence = detector::silence;
         made.selective = !admits_every_node<announcements>();
+        made.screens_records = !detail::accepts_every_record<announcements>;
         made.selects_uniformly = std::same_as<peer_selection, uniform_peers>;
         return made;
     }
@@ -189,10 +194,7 @@ private:
 
     bool admits(node_id const& id) const noexcept override {
         bool is_admitted = true;
-        if constexpr (HasAdmits<announcements>)
-            is_admitted = handler_.admits(id);
-        else
-            static_assert(check_announcement_handler<announcements>()); // `Policies` need not be a `gossip::policies`
+        if constexpr (HasAdmits<announcements>) is_admitted = handler_.admits(id);
         return notes_.decided(is_admitted, answer_kind::admitted, answer_kind::not_admitted);
     }
     verdict on_announcement(wire::record_view const& record, announcement_context const& how) override {

@@ -396,6 +396,8 @@ public:
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> probing_order() const;
     /// Returns the totals of what this node has sent, received and refused.
     [[nodiscard]] gossip::counters const& counters() const noexcept { return counters_; }
+    /// Returns how many revocations this node has accepted and dropped.
+    [[nodiscard]] revocation_counts const& revocations() const noexcept { return revocations_; }
     /// Returns the addresses that recently sent frames of another network, and those that two machines share. The
     /// senders are unauthenticated.
     [[nodiscard]] contact_notes const& other_networks() const noexcept { return other_networks_; }
@@ -576,6 +578,11 @@ private:
     /// Runs the announcement handler on a verified record. `at` is the node's row, if it has one.
     [[nodiscard]] PEERKIT_DECL bool accepts(wire::record_view const& record, announcement_context const& how, slot at);
     [[nodiscard]] PEERKIT_DECL bool accepts_by_any_route(wire::record_view const& record, slot at);
+    [[nodiscard]] PEERKIT_DECL bool accepts_greeting(wire::record_view const& record, ip_endpoint const& from);
+    [[nodiscard]] PEERKIT_DECL bool is_stranger(stream_state const& s) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool apply_stranger_message(stream_state& s, wire::message const& m, reply& answer);
+    PEERKIT_DECL void answer_stranger(stream_state& s, reply const& answer);
+    PEERKIT_DECL void open_exchange(stream_state& s);
     PEERKIT_DECL void exclude(slot at);
     PEERKIT_DECL void sever(slot at);
     PEERKIT_DECL void check_keys();

@@ -27,6 +27,7 @@ namespace gossip {
 /// using policies = net::node::policies::with_detector<gossip::heartbeat>;
 /// @endcode
 struct heartbeat : no_self_health {
+    using built_in = heartbeat; ///< lets the policy checks recognise a derived class
     static constexpr detector_traits traits{watching::heartbeats, accusing::openly, burying::on_hearsay};
     /// Periods without a heartbeat that lead to an accusation.
     static constexpr unsigned silence = 5;

@@ -29,6 +29,7 @@ namespace gossip {
 /// @endcode
 class lifeguard {
 public:
+    using built_in = lifeguard; ///< lets the policy checks recognise a derived class
     static constexpr detector_traits traits{};
     /// The highest score.
     static constexpr unsigned worst = 7;

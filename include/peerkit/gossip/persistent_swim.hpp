@@ -26,6 +26,7 @@ namespace gossip {
 /// @endcode
 class persistent_swim {
 public:
+    using built_in = persistent_swim; ///< lets the policy checks recognise a derived class
     static constexpr detector_traits traits{};
 
     /// See `FailureDetector`.

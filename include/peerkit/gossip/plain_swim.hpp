@@ -24,6 +24,7 @@ namespace gossip {
 /// using policies = net::node::policies::with_detector<gossip::plain_swim>;
 /// @endcode
 struct plain_swim : no_self_health {
+    using built_in = plain_swim; ///< lets the policy checks recognise a derived class
     static constexpr detector_traits traits{};
 
     /// See `FailureDetector`.

@@ -18,6 +18,7 @@ struct same_site {
 };
 struct patient : gossip::corroborated {
     explicit patient(int seconds);
+    [[nodiscard]] duration period(gossip::tunables const& t) const noexcept;
 };
 using policies = net::node::policies::with_announcements<same_site>::with_detector<patient>;
 

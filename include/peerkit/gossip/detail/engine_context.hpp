@@ -114,7 +114,7 @@ protected:
     }
     /// The only access decision for connections and requests, which outlive the datagram that started them.
     [[nodiscard]] PEERKIT_DECL bool serves(node_id const& id) const noexcept;
-    /// Rebuilds `successors_`. Call it whenever a revocation is added, replaced or removed.
+    /// Rebuilds `successors_`. Call it whenever the revocations or the access rules change.
     PEERKIT_DECL void find_successors();
     /// @}
 
@@ -200,6 +200,7 @@ protected:
     gossip::counters counters_;
     gossip::journal journal_;
     access_lists access_;
+    revocation_counts revocations_;
     name_index names_; ///< empty unless names must be unique
     membership::detail::endpoint_index endpoints_;
     evidence evidence_; ///< see `save_evidence`

@@ -35,15 +35,17 @@ struct stream_state {
     stream_id id{};
     purpose use = purpose::serve;
     exchange_reason reason = exchange_reason::periodic;
-    bool exchanging = false; ///< `exchange_begin` was received
-    bool lasting = false;    ///< the other side keeps it open for further requests
-    bool shared = false;     ///< and both sides send requests on it
-    bool reports = false;    ///< the other side reports what it has read from a shared stream
-    bool stalled = false;    ///< it has stopped carrying anything: requests and answers take another one
-    bool outdated = false;   ///< it leads to an earlier run or address of the member, and ends with the next tick
-    bool arranged = false;   ///< one side has asked the other for it: it also carries fetched broadcasts
-    bool is_tunnel = false;  ///< it carries datagrams; see `tcp_fallback`
-    ip_endpoint where{};     ///< a way through a relay if that has joined it with the member's stream
+    bool exchanging = false;    ///< `exchange_begin` was received
+    bool lasting = false;       ///< the other side keeps it open for further requests
+    bool shared = false;        ///< and both sides send requests on it
+    bool reports = false;       ///< the other side reports what it has read from a shared stream
+    bool stalled = false;       ///< it has stopped carrying anything: requests and answers take another one
+    bool outdated = false;      ///< it leads to an earlier run or address of the member, and ends with the next tick
+    bool arranged = false;      ///< one side has asked the other for it: it also carries fetched broadcasts
+    bool is_tunnel = false;     ///< it carries datagrams; see `tcp_fallback`
+    bool awaits_record = false; ///< the exchange begins once the partner's record has arrived and is accepted
+    bool is_accepted = false;   ///< the handler accepted the partner's record, but the member table did not take it
+    ip_endpoint where{};        ///< a way through a relay if that has joined it with the member's stream
     stream_session session{};
     stream_flow flow{};
     fragment_assembler fragments{};

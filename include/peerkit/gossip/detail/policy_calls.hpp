@@ -38,6 +38,7 @@ struct policy_traits {
     bool compresses = false;
     bool keys_streams = false;     ///< the sealing policy is a `crypto::StreamSealing`
     bool selective = false;        ///< `admits` may refuse nodes
+    bool screens_records = false;  ///< `on_announcement` may refuse nodes
     bool selects_uniformly = true; ///< the peer selection is `uniform_peers`
 };
 

@@ -167,11 +167,12 @@ PEERKIT_DECL void engine_core::check_keys() {
 }
 
 PEERKIT_DECL void engine_core::drop_refused(bool recheck_records) {
+    find_successors();
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
-        if (!row.used || at == self_) continue;
-        bool const recheck = recheck_records && row.state <= member_state::suspect;
-        if (!admitted(row.record().id()) || (recheck && !accepts_by_any_route(row.record(), at))) exclude(at);
+        // A revocation stays, in case the lists admit its identity again.
+        if (!row.used || at == self_ || row.revoked()) continue;
+        if (!admitted(row.record().id()) || (recheck_records && !accepts_by_any_route(row.record(), at))) exclude(at);
     }
     close_refused_streams();
     notify_if_alone();
@@ -180,7 +181,8 @@ PEERKIT_DECL void engine_core::drop_refused(bool recheck_records) {
 PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announcement_context const& how, slot at) {
     if (on_announcement(record, how) == verdict::accept) return true;
     refuse(gossip_error::refused_by_handler);
-    if (!is_live(at) || accepts_by_any_route(record, at)) return false;
+    // A tombstone goes too, because a node that has a row is served.
+    if (at == no_slot || table_[at].revoked() || accepts_by_any_route(record, at)) return false;
     std::uint64_t const accepted = table_[at].incarnation();
     exclude(at);
     forgotten_.add(record.short_id(), accepted); // other members may still send the record that was accepted
@@ -198,6 +200,63 @@ PEERKIT_DECL bool engine_core::accepts_by_any_route(wire::record_view const& rec
         }
     }
     return false;
+}
+
+// ---- Strangers -----------------------------------------------------------------------------------------------------
+//
+// `on_announcement` judges a node by its record, which a handshake does not carry. Until that record is accepted, the
+// peer is a stranger: it can introduce itself and nothing else. If both sides screen records, one has to go first, so a
+// stranger may also ask for this node's own record.
+
+/// Whether an unauthenticated hello may be answered with this node's record. It may be a replay, so nothing changes.
+PEERKIT_DECL bool engine_core::accepts_greeting(wire::record_view const& record, ip_endpoint const& from) {
+    if (!signatures_.is_valid(*this, record)) {
+        refuse(gossip_error::bad_signature);
+        return false;
+    }
+    slot const at = table_.find(record.short_id());
+    announcement_context const how{paths_.first_hop(*this, from), !detail::is_relayed(from), false, at != no_slot};
+    if (on_announcement(record, how) == verdict::accept || (at != no_slot && accepts_by_any_route(record, at)))
+        return true;
+    refuse(gossip_error::refused_by_handler);
+    return false;
+}
+
+PEERKIT_DECL bool engine_core::is_stranger(stream_state const& s) const noexcept {
+    return traits_.screens_records && !s.is_accepted && table_.find(s.partner) == no_slot;
+}
+
+/// Returns true to skip the rest of the frame.
+PEERKIT_DECL bool engine_core::apply_stranger_message(stream_state& s, wire::message const& m, reply& answer) {
+    if (m.type == wire::message_type::ping) answer.ack(m.nonce); // a TCP probe has the record after the ping
+    if (m.type == wire::message_type::want && m.subject == key_) answer.announce(self_);
+    if (m.type != wire::message_type::announce || wire::record_view::trusted(m.record).short_id() != s.partner)
+        return m.type == wire::message_type::exchange_end;
+    stream_id const id = s.id;
+    on_record(m.record, {s.where, s.partner, true, s.exchanging || s.awaits_record}, answer);
+    // The loser of a name conflict needs the exchange to learn of it.
+    if (stream_state* const same = connections_.find(id))
+        same->is_accepted = last_refusal_ == gossip_error::name_taken || last_refusal_ == gossip_error::table_full;
+    return false;
+}
+
+/// Called after a frame that has left the partner a stranger.
+PEERKIT_DECL void engine_core::answer_stranger(stream_state& s, reply const& answer) {
+    if (s.use == purpose::serve && !s.exchanging && !s.refused && answer.announce_count != 0) {
+        transport_.send_frame(*this, s,
+                              [&](wire::packet_writer& packet) { packet.announce(table_[self_].record_bytes()); });
+        return;
+    }
+    if (!s.refused) refuse(gossip_error::not_admitted);
+    connections_.drop(*this, s.id, error{s.refused.value_or(gossip_error::not_admitted), 0, "stream"}, true);
+}
+
+/// Sends this node's state, unless it first has to see the record of the partner's current session.
+PEERKIT_DECL void engine_core::open_exchange(stream_state& s) {
+    slot const at = table_.find(s.partner);
+    s.awaits_record = traits_.screens_records && (!is_live(at) || table_[at].window.session != s.partner_session);
+    if (!s.awaits_record) return detail::push_pull::begin(*this, s);
+    transport_.send_frame(*this, s, [&](wire::packet_writer& packet) { packet.want(s.partner, 0); });
 }
 
 /// Removes a member, along with everything from it or for it.

@@ -43,10 +43,22 @@ PEERKIT_DECL bool engine_context::inherits(short_id key) const noexcept {
 
 PEERKIT_DECL void engine_context::find_successors() {
     successors_.clear();
+    if (revocations_.accepted == 0) return;
+    membership::detail::plain_vector<successor> named;
     table_.for_each([&](slot, member const& row) {
         if (!row.revoked()) return;
-        if (node_id const next = row.record().successor()) successors_.push_back({next, row.record().id()});
+        if (node_id const next = row.record().successor()) named.push_back({next, row.record().id()});
     });
+    // Only an admitted identity has a successor, or an excluded one could claim that of another. Each pass follows the
+    // chains one step further.
+    for (std::size_t before = named.size() + 1; named.size() < before;) {
+        before = named.size();
+        named.erase_if([&](successor const& link) {
+            if (!admitted(link.former)) return false;
+            successors_.push_back(link);
+            return true;
+        });
+    }
 }
 
 PEERKIT_DECL void engine_context::refuse(gossip_error why) noexcept {

@@ -108,7 +108,9 @@ PEERKIT_DECL void engine_core::refuse_version(wire::record_view const& record, i
 /// The expensive checks, in the order of their cost. The caller has done the cheap ones.
 PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, origin const& from, reply& answer,
                                            slot at) {
-    if (!admitted(record.id())) {
+    // A revocation only ever excludes, so neither the lists nor the handler have a say in one that a peer passes on.
+    bool const is_revocation = record.revoked() && (from.over_stream || from.row != no_slot);
+    if (!is_revocation && !admitted(record.id())) {
         refuse(gossip_error::not_admitted);
         return false;
     }
@@ -119,6 +121,7 @@ PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, orig
         return false;
     }
     if (!signatures_.verify(*this, record, from, answer)) return false;
+    if (is_revocation) return true;
     bool const is_direct = from.sender == record.short_id() && !detail::is_relayed(from.source);
     return accepts(record, {paths_.first_hop(*this, from.source), is_direct, from.over_stream, at != no_slot}, at);
 }
@@ -142,7 +145,9 @@ inline void forget_foreign(contact_notes& notes, ip_endpoint const& member, time
 PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late, origin const& from) {
     if (table_.size() >= table_.max_size()) {
         slot const victim = membership::eviction{table_, self_, rng()}.victim_for(record);
-        if (victim == no_slot || (is_live(victim) && (late || record.left()))) return refuse(gossip_error::table_full);
+        bool const has_room = victim != no_slot && !(is_live(victim) && (late || record.left()));
+        if (has_room ? table_[victim].revoked() : record.revoked()) ++revocations_.dropped;
+        if (!has_room) return refuse(gossip_error::table_full);
         drop(victim, cause::evicted, key_);
     }
     member_state const state = late ? member_state::dead : record.left() ? member_state::left : member_state::alive;
@@ -150,7 +155,10 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     broadcasts_.tallies().on_new_session(at);
     peers_.on_record(*this, at);
     peers_.on_state_change();
-    if (record.revoked()) find_successors();
+    if (record.revoked()) {
+        ++revocations_.accepted;
+        find_successors();
+    }
     if (connections_.all().find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
         close_refused_streams();
     if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
@@ -182,6 +190,7 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     bool const named = table_[at].revoked();
     connections_.outdate_stale(*this, table_[at].record(), record);
     table_.replace(at, record);
+    if (record.revoked()) ++revocations_.accepted;
     if (named || record.revoked()) find_successors();
     source_cache_.forget(at);
     peers_.on_record(*this, at);
@@ -243,7 +252,6 @@ PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view co
     slot const at = table_.find(record.short_id());
     if (at != no_slot && table_[at].record().id() != record.id())
         return fail(gossip_error::short_id_taken, 0, "revocation");
-    if (!admitted(record.id())) return fail(gossip_error::not_admitted, 0, "revocation");
     if (table_.find_same(record) != no_slot) return {};
     origin const from{.introduced = true};
     if (at == no_slot)
@@ -253,6 +261,7 @@ PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view co
     else
         renew(at, record, from);
     updates_.schedule(*this);
+    if (table_.find(record.short_id()) == no_slot) return fail(gossip_error::table_full, 0, "revocation");
     return {};
 }
 

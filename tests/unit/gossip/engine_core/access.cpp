@@ -2,6 +2,8 @@
 // Tests of which nodes may be members: lists that change, policies that refuse, and how a member is removed.
 #include <peerkit/gossip/engine_core.hpp>
 
+#include <peerkit/crypto/revocation.hpp>
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -110,29 +112,46 @@ void ping(wire::packet_writer& packet) { packet.ping(9, 1); }
 
 } // namespace
 
-TEST_CASE("a node that on_announcement rejects can still read announcements and entries") {
+TEST_CASE("a node that on_announcement rejects gets no record and no entry, whatever it sends") {
+    std::set<std::string> sites{"east"};
+    for (unsigned parts = 0; parts < 32; ++parts) {
+        CAPTURE(parts);
+        stage_with<site_policy> s{site_policy{&sites}};
+        puppet &member = s.add(1), &rejected = s.add(2), &forwarded = s.add(3);
+        member.self.labels = forwarded.self.labels = {{"site", "east"}};
+        s.announce(member);
+        REQUIRE(s.call([](auto& e, auto now, auto&) { return e.put("colour", as_bytes("green"), now); }));
+        s.forget();
+
+        puppet_stream stream{rejected, puppet_stream::side::dialer};
+        s.frame(s.accept(rejected.where).value(), stream.frame([&](wire::packet_writer& packet) {
+            if ((parts & 1U) != 0) packet.exchange_begin(wire::exchange_flags::join);
+            if ((parts & 2U) != 0) ping(packet);
+            if ((parts & 4U) != 0) packet.announce(rejected.record());
+            if ((parts & 8U) != 0) packet.announce(forwarded.record());
+            packet.want(member.key(), 0);
+            if ((parts & 16U) != 0) packet.exchange_end(0);
+        }));
+        for (sent_frame const& response : s.frames) CHECK(stream.open(response.frame).value().empty());
+        CHECK_FALSE(s.state_of(rejected));
+        CHECK_FALSE(s.state_of(forwarded));
+    }
+}
+
+TEST_CASE("a revocation counts although on_announcement would reject it for having no labels") {
     std::set<std::string> sites{"east"};
     stage_with<site_policy> s{site_policy{&sites}};
-    puppet &member = s.add(1), &rejected = s.add(2);
-    member.self.labels = {{"site", "east"}};
-    for (puppet* const p : {&member, &rejected}) s.announce(*p);
-    REQUIRE(s.refused(gossip_error::refused_by_handler) > 0);
-    REQUIRE(s.call([](auto& e, auto now, auto&) { return e.put("colour", as_bytes("green"), now); }));
-    s.forget();
-
-    puppet_stream stream{rejected, puppet_stream::side::dialer};
-    s.frame(s.accept(rejected.where).value(), stream.frame([](wire::packet_writer& packet) {
-        packet.exchange_begin(wire::exchange_flags::join);
-        packet.exchange_end(0);
-    }));
-    std::multiset<message_type> received;
-    for (sent_frame const& response : s.frames) {
-        auto const messages = stream.open(response.frame).value();
-        for (heard const& message : messages) received.insert(message.type);
+    puppet &a = s.add(1), &b = s.add(2);
+    for (puppet* const p : {&a, &b}) {
+        p->self.labels = {{"site", "east"}};
+        s.announce(*p);
     }
-    CHECK(received.count(message_type::announce) == 2);
-    CHECK(received.count(message_type::entry) == 1);
-    CHECK_FALSE(s.state_of(rejected));
+    auto const revocation = crypto::sign_revocation(a.identity, a.keys.network).value();
+    s.deliver(b, [&](auto& packet) { packet.announce(revocation); });
+    s.recheck();
+    ++a.incarnation;
+    s.announce(a);
+    CHECK(s.state_of(a) == member_state::left);
 }
 
 TEST_CASE("a member whose changed announcement is refused is dropped, and comes back with one that is accepted") {

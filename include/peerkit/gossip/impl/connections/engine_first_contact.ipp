@@ -152,11 +152,13 @@ PEERKIT_DECL void engine_core::on_hello(hello_packet const& message, wire::envel
     if (cached == nullptr || !verify_hello(*cached, message.proof, head, frame)) {
         bool const must_derive =
             !same_session && is_compatible && !record->run_key().empty() && claims_pair_key(message.proof);
-        cost = must_derive ? contact_budget::agreement : contact_budget::answer;
+        bool const must_screen = traits_.screens_records && is_compatible && table_.find_same(*record) == no_slot;
+        cost = must_derive || must_screen ? contact_budget::agreement : contact_budget::answer;
         if (!try_spend_unproven(cost, head, from)) return;
         if (!must_derive || !agree({record->id(), record->run_key()}, derived) ||
             !verify_hello(derived, message.proof, head, frame)) {
             detail::wipe(derived);
+            if (must_screen && !accepts_greeting(*record, from)) return;
             return send_hello_ack(message.nonce, self_, from, frame.size()); // the record also shows our versions
         }
     }

@@ -208,7 +208,7 @@ PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, ou
 PEERKIT_DECL void engine_core::on_established(stream_state& s) {
     bool used = true;
     switch (s.use) {
-    case purpose::exchange: detail::push_pull::begin(*this, s); break;
+    case purpose::exchange: open_exchange(s); break;
     case purpose::request:
         if (s.lasting) share(s);
         used = request_client_.on_stream_opened(*this, s);
@@ -284,6 +284,8 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     connections_.arm(*s, now);
     if (!datagram.empty()) return on_tunnelled(*s, datagram);
     if (last_refusal_) s->refused = last_refusal_;
+    if (is_stranger(*s)) return answer_stranger(*s, answer);
+    if (std::exchange(s->awaits_record, false)) detail::push_pull::begin(*this, *s);
     s->brought += push_pull_.newcomer_count() - newcomers;
     // In a TCP probe, the two sides continue anti-entropy in turns until one has nothing to add.
     if (answer.compared)
@@ -331,6 +333,7 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
     stream_state* const found = connections_.find(id);
     if (found == nullptr) return true;
     stream_state& s = *found;
+    if (is_stranger(s) && m.type != wire::message_type::exchange_begin) return apply_stranger_message(s, m, answer);
     origin from{s.where, s.partner, true, s.exchanging || answer.compared, as_dead};
     from.key_id = s.session.key_id();
     auto const protocol_error = [&](char const* field) {
