@@ -99,7 +99,12 @@ private:
             auto const size = one_of<std::size_t>({20, 1'000, 20'000});
             std::uint64_t const count =
                 1 + draw(draw(3) == 0 ? std::min<std::size_t>(10 * queue_bytes / size, 2'000) : 20);
-            at_random_time({}, [=, this] { burst(any_machine(), count, size); });
+            at_random_time({}, [=, this] {
+                node_index const machine = any_machine();
+                burst(machine, count, size);
+                // A second burst makes `publish_now` compete with messages that `publish` has accepted.
+                if (draw(3) == 0) cluster_.after(1ms, [=, this] { burst(machine, count, size); });
+            });
         }
     }
     void probe(node_index machine) override { burst(machine, 4, one_of<std::size_t>({20, 1'000})); }
