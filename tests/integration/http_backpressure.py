@@ -177,21 +177,14 @@ class Topics(ApiCase):
             time.sleep(0.02)
         published.result()
 
-    def test_a_stalled_subscriber_gets_an_exact_gap_and_costs_the_others_nothing(self):
-        stalled, reading = (self.stream("GET", "/topics?prefix=t/") for _ in range(2))
+    def test_a_subscriber_that_pauses_loses_nothing(self):
+        lines = self.stream("GET", "/topics?prefix=t/")
         published = self.publish()
-        self.assertEqual([next(reading).get("topic") for _ in self.topics], self.topics)
+        time.sleep(3.5)
+        self.assertEqual([next(lines).get("topic") for _ in self.topics], self.topics)
         published.result()
-        position = lost = 0
-        while position < len(self.topics):
-            line = next(stalled)
-            self.assertIn(line.get("topic"), (None, self.topics[position]))
-            position += line.get("lost", 1)
-            lost += line.get("lost", 0)
-        self.assertEqual(position, len(self.topics))
-        self.assertGreater(lost, 0)
         stats, = self.api("GET", "/topic-stats")["prefixes"]
-        self.assertEqual([stats[name] for name in ("prefix", "subscribers", "published", "received", "lost")], ["t/", 1, 300, 300, lost])
+        self.assertEqual([stats[name] for name in ("prefix", "subscribers", "published", "received", "lost")], ["t/", 1, 300, 300, 0])
 
 
 if __name__ == "__main__":

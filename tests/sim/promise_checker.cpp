@@ -285,6 +285,8 @@ TEST_CASE("the pub/sub checker rejects a subtle bug against each guarantee") {
          [](auto& h) { ++h.streams[0].published; }},
         {"while both run, each published message arrives or is reported as lost",
          [](auto& h) { h.streams[0].arrivals = {{1, 0}, {3, 1}}; }},
+        {"a subscriber that stays alive gets every message that publish accepted",
+         [](auto& h) { h.streams[0].reliable = {1, 2}; }},
         {"a publish ends by its timeout", [](auto& h) { h.publishes[0].timer_fired = 2s - 1ns; }},
         {"a publish fails only after waiting for a full queue",
          [](auto& h) {

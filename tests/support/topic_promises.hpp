@@ -22,8 +22,9 @@ struct recorded_publish : call_outcome {
     std::uint32_t node = 0;
     std::optional<peerkit::duration> timeout{}; ///< none for `publish_now`
     bool fits_queue = true;                     ///< together with the publisher's other recent messages
-    std::size_t recipients = 0;                 ///< matching subscriptions on running nodes
-    std::size_t timely_deliveries = 0;          ///< within `stable_periods::delivery_time`
+    bool follows_publish = false;      ///< the publisher has called `publish`, which `publish_now` cannot evict
+    std::size_t recipients = 0;        ///< matching subscriptions on running nodes
+    std::size_t timely_deliveries = 0; ///< within `stable_periods::delivery_time`
 };
 
 /// What one subscription received from one run of a publisher.
@@ -39,6 +40,8 @@ struct topic_stream {
     std::optional<std::size_t> first_owed{}; ///< the publisher knew of the subscription from this position on
     bool has_foreign_message = false;        ///< one that was altered, was refused, or has another prefix
     bool both_running = false;
+    std::vector<std::size_t> reliable{}; ///< the positions of the messages that `publish` accepted
+    bool was_declared_dead = false;      ///< the publisher has considered the subscriber dead
 };
 
 struct topic_history {
@@ -77,6 +80,15 @@ inline constexpr guarantee<topic_history, topic_stream> topics[]{
          return stream.arrivals.front().position <= first + stream.arrivals.front().lost_before &&
                 stream.arrivals.back().position + 1 + stream.lost_after >= stream.published;
      }},
+    {"a subscriber that stays alive gets every message that publish accepted",
+     [](auto const&, auto const& stream) {
+         // Manual (docs/pubsub.md): "`publish` does not wait for a subscriber that has been declared dead."
+         if (!stream.both_running || stream.was_declared_dead) return true;
+         return std::ranges::all_of(stream.reliable, [&](std::size_t position) {
+             return position < stream.first_owed.value_or(stream.published) ||
+                    std::ranges::binary_search(stream.arrivals, position, {}, &topic_stream::arrival::position);
+         });
+     }},
 };
 
 inline constexpr guarantee<topic_history, recorded_publish> publishes[]{
@@ -89,8 +101,10 @@ inline constexpr guarantee<topic_history, recorded_publish> publishes[]{
          if (!call.error || (call.while_leaving && call.failed_with(gossip_error::not_running))) return true;
          // Manual (docs/pubsub.md): "Once the queue is full, `publish` waits for space, and fails with `queue_full`
          // after its timeout (five seconds by default)."
-         return call.failed_with(peerkit::data::data_error::queue_full) && !call.fits_queue && call.timeout &&
-                call.waited >= *call.timeout;
+         // Manual (docs/pubsub.md): "It never evicts a message that `publish` accepted, and fails with `queue_full` if
+         // it would have to."
+         return call.failed_with(peerkit::data::data_error::queue_full) && !call.fits_queue &&
+                (call.timeout ? call.waited >= *call.timeout : call.follows_publish);
      }},
     {"a stable cluster delivers every message that fits in the queue",
      [](auto const& all, auto const& call) {

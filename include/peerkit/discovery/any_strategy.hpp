@@ -13,6 +13,7 @@
 #include <concepts>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -45,6 +46,7 @@ public:
     void disable_waiting() { calls_->disable_waiting(strategy_); }
     void set_candidate_check(candidate_check const& check) { calls_->set_candidate_check(strategy_, check); }
     void append_attempts(std::vector<attempt>& out) { calls_->append_attempts(strategy_, out); }
+    void append_sources(std::vector<std::string>& out) const { calls_->append_sources(strategy_, out); }
     [[nodiscard]] std::optional<error> configuration_error() const { return calls_->configuration_error(strategy_); }
     /// @}
 
@@ -59,6 +61,7 @@ private:
         void (*set_candidate_check)(void* strategy, candidate_check const& check);
         void (*append_attempts)(void* strategy, std::vector<attempt>& out);
         std::optional<error> (*configuration_error)(void const* strategy);
+        void (*append_sources)(void const* strategy, std::vector<std::string>& out);
     };
     template <typename S>
     static constexpr calls calls_to{
@@ -77,6 +80,9 @@ private:
             discovery::append_attempts_of(*static_cast<S*>(strategy), out);
         },
         [](void const* strategy) { return discovery::configuration_error_of(*static_cast<S const*>(strategy)); },
+        [](void const* strategy, std::vector<std::string>& out) {
+            discovery::append_sources_of(*static_cast<S const*>(strategy), out);
+        },
     };
 
     void* strategy_;
@@ -150,6 +156,9 @@ public:
     }
     void append_attempts(std::vector<attempt>& out) {
         if (owner_) held_->append_attempts(out);
+    }
+    void append_sources(std::vector<std::string>& out) const {
+        if (owner_) held_->append_sources(out);
     }
     /// @}
 

@@ -62,6 +62,9 @@ public:
     void append_attempts(std::vector<attempt>& out) {
         if (inner_) discovery::append_attempts_of(*inner_, out);
     }
+    void append_sources(std::vector<std::string>& out) const {
+        if (inner_) discovery::append_sources_of(*inner_, out);
+    }
     [[nodiscard]] std::optional<error> configuration_error() const {
         return inner_ ? discovery::configuration_error_of(*inner_) : inner_.error();
     }

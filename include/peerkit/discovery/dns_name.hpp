@@ -63,6 +63,10 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "dns_name"; }
+    void append_sources(std::vector<std::string>& out) const {
+        for (auto const& host : lookups_.hosts())
+            out.push_back("dns_name " + host.name + ' ' + std::to_string(host.port));
+    }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point);
 

@@ -92,6 +92,10 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "dns_pattern"; }
+    void append_sources(std::vector<std::string>& out) const {
+        out.push_back("dns_pattern " + options_.pattern + ' ' + options_.prefix + ' ' + options_.domain + ' ' +
+                      std::to_string(options_.port));
+    }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point now);
 

@@ -111,6 +111,7 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "dns_service"; }
+    void append_sources(std::vector<std::string>& out) const { out.push_back("dns_service " + options_.service); }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point now);
 

@@ -107,6 +107,7 @@ public:
     void disable_waiting() { discovery::disable_waiting_in(inner_); }
     void set_candidate_check(candidate_check const& check) { discovery::set_candidate_check_in(inner_, check); }
     void append_attempts(std::vector<attempt>& out) { discovery::append_attempts_of(inner_, out); }
+    void append_sources(std::vector<std::string>& out) const { discovery::append_sources_of(inner_, out); }
     [[nodiscard]] std::optional<error> configuration_error() const { return discovery::configuration_error_of(inner_); }
     /// @}
 

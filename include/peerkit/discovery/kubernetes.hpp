@@ -64,6 +64,10 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "kubernetes"; }
+    void append_sources(std::vector<std::string>& out) const {
+        out.push_back("kubernetes " + options_.server + ' ' + options_.name_space + ' ' + options_.service + ' ' +
+                      std::to_string(options_.port));
+    }
     [[nodiscard]] PEERKIT_DECL step begin(time_point now);
     [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     /// @}

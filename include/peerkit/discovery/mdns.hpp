@@ -87,6 +87,9 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "mdns"; }
+    void append_sources(std::vector<std::string>& out) const {
+        out.push_back("mdns " + options_.service + ' ' + options_.network);
+    }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point);
 

@@ -70,6 +70,10 @@ public:
             strategies_);
         return first;
     }
+    /// See `append_sources_of`.
+    void append_sources(std::vector<std::string>& out) const {
+        std::apply([&](auto const&... strategy) { (discovery::append_sources_of(strategy, out), ...); }, strategies_);
+    }
 
 protected:
     static constexpr std::size_t size = sizeof...(Strategies);
@@ -313,6 +317,9 @@ private:
 class strategy_vector {
 public:
     [[nodiscard]] PEERKIT_DECL std::optional<error> configuration_error() const;
+    void append_sources(std::vector<std::string>& out) const {
+        for (any_strategy const& strategy : strategies_) strategy.append_sources(out);
+    }
 
 protected:
     PEERKIT_DECL explicit strategy_vector(std::vector<any_strategy> strategies);
@@ -407,6 +414,7 @@ public:
     void disable_waiting() { discovery::disable_waiting_in(inner_); }
     void set_candidate_check(candidate_check const& check) { discovery::set_candidate_check_in(inner_, check); }
     void append_attempts(std::vector<attempt>& out) { discovery::append_attempts_of(inner_, out); }
+    void append_sources(std::vector<std::string>& out) const { discovery::append_sources_of(inner_, out); }
     [[nodiscard]] std::optional<error> configuration_error() const { return discovery::configuration_error_of(inner_); }
     /// @}
 

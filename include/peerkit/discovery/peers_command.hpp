@@ -65,6 +65,10 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "command"; }
+    void append_sources(std::vector<std::string>& out) const {
+        std::string& source = out.emplace_back("command");
+        for (std::string const& word : command_.argv) source.append(" ").append(word);
+    }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point);
 

@@ -56,6 +56,7 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "environment"; }
+    void append_sources(std::vector<std::string>& out) const { out.push_back("environment " + variable_); }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point);
 

@@ -63,6 +63,7 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "file"; }
+    void append_sources(std::vector<std::string>& out) const { out.push_back("file " + path_); }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point);
 

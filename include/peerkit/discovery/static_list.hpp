@@ -77,6 +77,9 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "static"; }
+    void append_sources(std::vector<std::string>& out) const {
+        for (peer_entry const& entry : lookup_.entries()) out.push_back("seed " + entry.there.to_string());
+    }
     [[nodiscard]] PEERKIT_DECL step begin(time_point);
     [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome const& got, time_point);
     /// @}

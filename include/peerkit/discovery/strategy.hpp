@@ -6,6 +6,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/detail/moves_safely.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/attempt.hpp>
 #include <peerkit/discovery/candidate.hpp>
@@ -39,7 +40,7 @@ struct notice {
 /// Returns the notice as one line for a log: what it is about, then what happened.
 [[nodiscard]] PEERKIT_DECL std::string to_string(notice const& told);
 /// Receives the notices of strategies while they run.
-using notice_handler = std::function<void(notice const&)>;
+using notice_handler = plain_function<notice const&>;
 
 /// Identifies an effect within a run. It can be used again once the outcome of the effect has arrived.
 using ticket = std::uint32_t;
@@ -247,6 +248,19 @@ void set_candidate_check_in(S& strategy, candidate_check const& check) {
 template <typename S>
 void append_attempts_of(S& strategy, std::vector<attempt>& out) {
     if constexpr (requires { strategy.append_attempts(out); }) strategy.append_attempts(out);
+}
+
+/// Appends one text for each place where a strategy looks for peers, such as "seed 192.0.2.7:9000". A node uses its
+/// saved peers only while these places stay the same, apart from additions or removals.
+///
+/// A strategy opts in with a member `void append_sources(std::vector<std::string>&) const`. The default is its name.
+template <typename S>
+void append_sources_of(S const& strategy, std::vector<std::string>& out) {
+    if constexpr (requires { strategy.append_sources(out); }) {
+        strategy.append_sources(out);
+    } else {
+        out.emplace_back(strategy.name());
+    }
 }
 
 /// Returns the first error, from left to right, of a failed `create` inside a strategy, or nothing if all its parts are

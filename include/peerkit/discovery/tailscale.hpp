@@ -100,6 +100,11 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "tailscale"; }
+    void append_sources(std::vector<std::string>& out) const {
+        tailscale_filter const& filter = options_.filter;
+        out.push_back("tailscale " + std::string{filter.names.text()} + ' ' + filter.required_tag + ' ' +
+                      std::to_string(filter.port));
+    }
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point now);
 

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_EVENT_CHANNEL_HPP
 #define PEERKIT_NET_EVENT_CHANNEL_HPP
 
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/event_queue.hpp>
@@ -25,14 +26,14 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 /// The type of the function that a node calls for every event; see `node_base::on_event`.
-using event_handler = std::function<void(gossip::event const&)>;
+using event_handler = plain_function<gossip::event const&>;
 
 /// Keeps a function that a node calls for every event, until this object is destroyed or reset; see
 /// `node_base::add_event_handler`.
 using event_listener = std::shared_ptr<event_handler const>;
 
 /// The type of the function that a node calls with batches of changed members; see `node_base::on_changes`.
-using changes_handler = std::function<void(std::span<gossip::member_change const>)>;
+using changes_handler = plain_function<std::span<gossip::member_change const>>;
 
 class event_channel;
 

@@ -6,6 +6,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/any_resolver.hpp>
 #include <peerkit/net/cancellation.hpp>
@@ -82,7 +83,7 @@ inline constexpr std::string_view health_reason_prefix = "peerkit/health/";
 class health_checks {
 public:
     /// The type of the function that is called for changes.
-    using handler = std::function<void(health_change const&)>;
+    using handler = plain_function<health_change const&>;
 
     /// Makes an object without checks for a node.
     /// @param names looks up the host names in checks; empty: the system's resolver

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/crypto/network_keys.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_view.hpp>
@@ -27,7 +28,7 @@ struct key_change_options {
     /// How long to wait for members that are down, unresponsive or refusing.
     duration patience = std::chrono::minutes{5};
     /// Called ten times a second with the progress. May be empty.
-    std::function<void(peerkit::node::key_rotation const&)> on_progress{};
+    plain_function<peerkit::node::key_rotation const&> on_progress{};
     /// Called for each dead or departed member. Return false if it will never return, so that the rotation does not
     /// wait for it. If empty, the rotation waits for all.
     std::function<bool(gossip::member_view const&)> may_return{};
@@ -37,8 +38,7 @@ struct key_change_options {
 template <>
 struct detail::braced<key_change_options> {
     duration patience = defaults<key_change_options>().patience;
-    std::function<void(peerkit::node::key_rotation const&)> const& on_progress =
-        defaults<key_change_options>().on_progress;
+    plain_function<peerkit::node::key_rotation const&> const& on_progress = defaults<key_change_options>().on_progress;
     std::function<bool(gossip::member_view const&)> const& may_return = defaults<key_change_options>().may_return;
 
     operator key_change_options() const { return {patience, on_progress, may_return}; }

@@ -8,6 +8,7 @@
 #include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/core/rendezvous.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/error.hpp>
@@ -116,7 +117,7 @@ struct owner_options {
 class key_owners {
 public:
     /// The handler type of `on_moved`.
-    using moved_handler = std::function<void(moved_keys const&)>;
+    using moved_handler = plain_function<moved_keys const&>;
 
     /// Shards all keys across the members that match a query. Its `where` predicate, if any, must depend only on
     /// members' announcements and entries, so that all members agree.

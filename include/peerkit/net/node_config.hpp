@@ -111,10 +111,10 @@ struct node_config {
     node::discovery_schedule schedule{};       ///< how often `discovery` runs
 
     /// Keeps the incarnation, the name, the port and the known peers of this node over a restart, so that it finds its
-    /// network again even if discovery fails. For example a `store::file_store` or `store::sqlite_store`. Empty:
-    /// nothing is kept.
+    /// network again even if discovery fails. For example a `store::file_store` or `store::sqlite_store`. The peers
+    /// are used only with the same identity and discovery settings. Also keeps revocations. Empty: nothing is kept.
     store::any_store store{};
-    std::size_t remembered_peers = 1024; ///< how many peers the store keeps, 300 to 1,400 bytes each
+    std::size_t remembered_peers = 1024; ///< peers to store besides revocations, 300 to 1,400 bytes each
 
     std::size_t send_queue = 512; ///< datagrams that may wait while the socket is full, 1.3 KiB each
     /// Records the run of this node, so that the simulator can replay it (docs/internals/simulator.md). Must outlive

@@ -7,6 +7,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
@@ -88,7 +89,7 @@ public:
     using write_results = std::vector<result<void>>;
     /// @}
     /// Handler type for watchers.
-    using change_handler = std::function<void(map_change const&)>;
+    using change_handler = plain_function<map_change const&>;
 
     /// Opens the map on a node, which need not have started yet. With a directory, blocks while loading the stored
     /// partitions.

@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
@@ -66,7 +67,7 @@ class map_backup;
 class replicated_map {
 public:
     /// Handler type for watchers.
-    using change_handler = std::function<void(map_change const&)>;
+    using change_handler = plain_function<map_change const&>;
 
     /// Opens the map on a node, which need not have started yet. With a directory, blocks while loading it.
     /// @param name 1 to 40 letters, digits and `-_.`

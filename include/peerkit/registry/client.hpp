@@ -94,6 +94,12 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return protocol_.name(); }
+    void append_sources(std::vector<std::string>& out) const {
+        std::string cluster = std::string{name()} + ' ' + options_.domain + ' ';
+        if constexpr (requires { protocol_.scope(); }) cluster.append(protocol_.scope()).append(" ");
+        if (options_.registries.empty()) out.push_back(cluster);
+        for (std::string const& server : options_.registries) out.push_back(cluster + server);
+    }
 
     [[nodiscard]] step begin(time_point now) {
         phase_ = phase::preparing;

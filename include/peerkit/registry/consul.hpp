@@ -65,6 +65,7 @@ public:
     /// Implements `RegistryProtocol`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "consul"; }
+    [[nodiscard]] std::string_view scope() const noexcept { return options_.service; }
     [[nodiscard]] std::uint16_t default_port() const noexcept { return 8500; }
     [[nodiscard]] std::uint16_t default_tls_port() const noexcept { return 8501; }
 

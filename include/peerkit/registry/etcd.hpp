@@ -63,6 +63,7 @@ public:
     /// Implements `RegistryProtocol`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "etcd"; }
+    [[nodiscard]] std::string_view scope() const noexcept { return options_.prefix; }
     [[nodiscard]] std::uint16_t default_port() const noexcept { return 2379; }
     [[nodiscard]] bool has_credentials() const noexcept { return !options_.user.empty() || !options_.password.empty(); }
 

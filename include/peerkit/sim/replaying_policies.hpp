@@ -354,6 +354,9 @@ struct replaying
 template <typename Handler>
 inline constexpr bool gossip::detail::skips_admits<sim::replaying_handler<Handler>> =
     gossip::admits_every_node<Handler>();
+template <typename Handler>
+inline constexpr bool gossip::detail::accepts_every_record<sim::replaying_handler<Handler>> =
+    gossip::detail::accepts_every_record<Handler>;
 
 PEERKIT_END_NAMESPACE
 

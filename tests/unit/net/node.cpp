@@ -513,8 +513,9 @@ TEST_CASE("a node without discovery joins from its store, at its old port and un
         return config;
     };
     {
-        node a = make(loop.get_executor(), configure("a", {other.local()}));
+        node a = make(loop.get_executor(), configure("a", {}));
         REQUIRE(a.start());
+        REQUIRE(a.contact(other.local()));
         where = a.local();
         REQUIRE(eventually(loop, [&] { return other.alive_count() == 2 && a.alive_count() == 2; }));
         bool left = false;

@@ -41,6 +41,7 @@ public:
     }
     void set_candidate_check(peerkit::discovery::candidate_check const& check) { check_ = check; }
     void append_attempts(std::vector<peerkit::discovery::attempt>& out) { current_.append_attempts(out); }
+    void append_sources(std::vector<std::string>& out) const { current_.append_sources(out); }
 
 private:
     [[nodiscard]] step start(peerkit::time_point now, step out);

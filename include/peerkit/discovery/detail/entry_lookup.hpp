@@ -78,6 +78,7 @@ public:
 
     /// Returns the number of different entries, including this node.
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
+    [[nodiscard]] std::vector<peer_entry> const& entries() const noexcept { return entries_; }
 
 private:
     PEERKIT_DECL static void add_label(std::vector<label>& to, label one);

@@ -18,7 +18,7 @@ namespace data::detail {
 
 PEERKIT_DECL replicated_machine::replicated_machine(host& node, map_options const& options)
     : map_machine{node, options, 1}, local_{store_.get_or_create(0, group_.token())},
-      publisher_{group_, {.queue_bytes = std::size_t{16} << 20U}, counters_},
+      publisher_{group_, {.queue_bytes = std::size_t{16} << 20U, .stall_timeout = std::chrono::seconds{2}}, counters_},
       subscriber_{group_, counters_, [this](received_batch const& batch) { on_batch(batch); }},
       repair_{group_, store_, problems_},
       acks_{group_, store_, [this](node_id const& peer) { repair_.request_sync(peer); }} {}

@@ -7,13 +7,7 @@
 #include <peerkit/net/detail/api/data_streams.hpp>
 #include <peerkit/net/pubsub.hpp>
 
-#include <asio/steady_timer.hpp>
-
-#include <chrono>
-#include <cstddef>
-#include <cstdint>
 #include <deque>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -23,32 +17,22 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 /// Holds each batch until the client is ready for it, which passes backpressure on to the publisher. That also delays
-/// the node's other subscribers to the prefix, so a client that accepts nothing for `max_hold` counts as stalled. Its
-/// messages are then buffered up to a limit, and the rest become gaps.
+/// the node's other subscribers to the prefix, until `json_feed` disconnects a client that accepts nothing.
 class topic_feed final : public json_feed {
 public:
-    topic_feed(std::shared_ptr<pubsub> topics, std::string_view prefix)
-        : topics_{std::move(topics)}, prefix_{prefix}, hold_timer_{topics_->executor_} {}
+    topic_feed(std::shared_ptr<pubsub> topics, std::string_view prefix) : topics_{std::move(topics)}, prefix_{prefix} {}
 
 private:
-    /// Less than the default `topic_options::stall_timeout`, after which the whole node would lose messages.
-    static constexpr duration max_hold = std::chrono::seconds{1};
-    static constexpr std::size_t max_stalled_bytes = std::size_t{1} << 20U;
-
     [[nodiscard]] PEERKIT_DECL result<void> subscribe() override;
     PEERKIT_DECL void produce() override;
     PEERKIT_DECL void on_batch(topic_batch const& batch);
-    PEERKIT_DECL void start_hold_timer();
     PEERKIT_DECL void release_oldest();
     PEERKIT_DECL void add_gap(data::topic_gap const& gap);
 
     std::shared_ptr<pubsub> topics_;
     std::string prefix_;
-    asio::steady_timer hold_timer_;
     std::deque<topic_batch> held_; ///< at most one per publisher
-    std::map<node_id, std::uint64_t> dropped_;
-    bool is_stalled_ = false;
-    subscription subscription_; ///< last, so that it ends before `held_` acknowledges its batches
+    subscription subscription_;    ///< last, so that it ends before `held_` acknowledges its batches
 };
 
 } // namespace net::detail

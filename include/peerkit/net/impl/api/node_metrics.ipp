@@ -74,7 +74,7 @@ inline void write_absent(node_base const& of, metrics_writer& out) {
 inline void write_peer_problems(node_base const& of, metrics_writer& out) {
     std::set<std::pair<std::string, std::string_view>> problems;
     for (peerkit::node::trouble const& one : of.troubles()) {
-        if (one.why.domain() == "data") continue; // maps have metrics of their own
+        if (!one.has_peer()) continue;
         problems.emplace(one.where.port != 0 ? one.where.to_string() : one.where.address.to_string(),
                          cause_label(one.why));
     }

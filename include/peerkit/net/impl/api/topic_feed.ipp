@@ -14,42 +14,20 @@ PEERKIT_DECL result<void> topic_feed::subscribe() {
 }
 
 PEERKIT_DECL void topic_feed::produce() {
-    is_stalled_ = false;
-    for (auto const& [from, count] : std::exchange(dropped_, {})) add_gap({from, count});
     while (!held_.empty() && buffered() < write_bytes) release_oldest();
-    if (!held_.empty()) start_hold_timer();
 }
 
 PEERKIT_DECL void topic_feed::on_batch(topic_batch const& batch) {
     if (!is_open()) return;
     held_.push_back(batch);
-    if (is_stalled_ || (held_.size() == 1 && buffered() < write_bytes))
-        release_oldest();
-    else if (held_.size() == 1)
-        start_hold_timer();
+    if (held_.size() == 1 && buffered() < write_bytes) release_oldest();
     flush();
-}
-
-PEERKIT_DECL void topic_feed::start_hold_timer() {
-    hold_timer_.expires_after(max_hold);
-    hold_timer_.async_wait([this, weak = weak_from_this()](asio::error_code cancelled) {
-        auto const alive = weak.lock();
-        if (cancelled || !alive || held_.empty()) return;
-        is_stalled_ = true;
-        while (!held_.empty()) release_oldest();
-    });
 }
 
 PEERKIT_DECL void topic_feed::release_oldest() {
     // Destroying the batch can deliver the next one, so take it out of the queue first.
     topic_batch const batch = std::move(held_.front());
     held_.pop_front();
-    if (is_stalled_ && buffered() >= max_stalled_bytes) {
-        std::uint64_t count = 0;
-        batch.for_each([&](data::topic_message const&) { ++count; });
-        dropped_[batch.gap().from] += batch.gap().count + count;
-        return topics_->count_dropped(prefix_, count);
-    }
     add_gap(batch.gap());
     batch.for_each([this, from = batch.gap().from.to_string()](data::topic_message const& received) {
         json_writer line;

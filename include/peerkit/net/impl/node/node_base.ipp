@@ -137,7 +137,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     detail::access_files access{config.allow_file, config.deny_file};
     if (auto const read = access.read(config.access); !read) return read;
     // The store is read before the sockets are opened, because it supplies the previous port.
-    auto memory = open_memory(std::move(config.store), self, network, verify);
+    auto memory = open_memory(std::move(config.store), self, network, verify, detail::scope_of(config.discovery));
     if (!memory) return fail(memory.error());
     config.listen.streams_only = static_cast<bool>(config.datagrams);
     detail::virtual_host* const simulation = detail::virtual_host::of(executor);
@@ -533,6 +533,7 @@ PEERKIT_NODE_DECL std::vector<peerkit::node::trouble> node_base::troubles() cons
     runtime_->logic().for_each_trouble(runtime_->now(), [&](peerkit::node::trouble const& problem) {
         copies.push_back(detail::classify_cause(problem));
     });
+    std::ranges::move(runtime_->trust().troubles(), std::back_inserter(copies));
     for (auto const& weak : runtime_->trouble_sources()) {
         if (auto const source = weak.lock()) std::ranges::move((*source)(), std::back_inserter(copies));
     }

@@ -108,6 +108,9 @@ PEERKIT_DECL void node_runtime::carry_out() {
     while (requests_.has_queued() && requests_.send_queued()) empty_outbox();
     if (stopped()) return;
     set_timer();
+    if (std::uint64_t const accepted = logic().engine().revocations().accepted;
+        store_ && accepted != store_->revocations())
+        store_->on_revocations(accepted, now());
     notices_.emit_new_problems();
 }
 
@@ -130,7 +133,7 @@ PEERKIT_DECL void node_runtime::begin_storing() {
     // The keeper forgets all three functions when the node stops.
     auto state = [this] {
         return store::write_down(logic(), store_->registries(), now(),
-                                 wall_time().time_since_epoch() / std::chrono::milliseconds{1});
+                                 wall_time().time_since_epoch() / std::chrono::milliseconds{1}, search_.scope());
     };
     auto on_written = [this] {
         call_logic([](logic_type& kept, time_point at, gossip::outbox& out) { kept.on_kept(at, out); });
