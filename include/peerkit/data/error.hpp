@@ -69,7 +69,7 @@ struct domain_of<data::data_error> {
         {key_too_long, "the key is too long", limit},
         {value_too_large, "the value or message is too large", limit},
         {too_many_subscriptions, "the subscription prefixes are too long in total; use shorter ones", limit},
-        {queue_full, "the publish queue stayed full until the timeout, so the message was not published"},
+        {queue_full, "the publish queue is full, so the message was not published"},
         {messages_lost, "a subscription has missed messages", count},
         {map_full, "the map is full; erase keys, or raise max_bytes", limit},
         {disk_behind, "too many changes are waiting for the disk, which is full or too slow"},
