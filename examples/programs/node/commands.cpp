@@ -465,8 +465,8 @@ command_line all_commands() {
     add(all, {"drain", "Maps", "Hand off a node's maps, and wait until it is safe to remove"}, add_api, drain);
     add(all, {"forget", "Maps", "Stop waiting for a replica that will not return, and re-replicate its keys"},
         add_removal, forget_replica);
-    add(all, {"accept-loss", "Maps", "Let a map continue without the keys of absent or damaged replicas"}, add_whole_map,
-        accept_loss);
+    add(all, {"accept-loss", "Maps", "Let a map continue without the keys of absent or damaged replicas"},
+        add_whole_map, accept_loss);
     add(all, {"backup", "Maps", "Write a map's keys, TTLs and counters to a file while it stays in use"},
         add_backup_target, back_up_map);
     add(all, {"restore", "Maps", "Write the contents of a backup into a map, overwriting keys of the same name"},

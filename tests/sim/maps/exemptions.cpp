@@ -47,8 +47,8 @@ bool exemptions::may_have_created_map(process_id reader, interval time) const {
 
 bool exemptions::may_lack_replicas(interval time) const {
     auto const has_absent_disk = [&](process const& node) {
-        return run_.settings.is_persistent() && node.life.end <= time.end && time.end < node.disk_reopened + run_.settings.repair_time &&
-               node.disk_reopened != never;
+        return run_.settings.is_persistent() && node.life.end <= time.end &&
+               time.end < node.disk_reopened + run_.settings.repair_time && node.disk_reopened != never;
     };
     return overlaps(timeline_.wipeouts, time) || has_fault(fault_kind::reshuffle, {{}, time.end}) ||
            std::ranges::any_of(run_.processes, has_absent_disk);
