@@ -61,7 +61,7 @@ ELSEWHERE = (
     ("docker compose --profile monitoring up", CONTAINERS, '"--profile", "monitoring", "up", "--detach"'),
     ("./setup.sh", CONTAINERS, '"setup.sh"'),
     ("./health.sh", CONTAINERS, '"health.sh"'),
-    ("kubectl create secret generic peerkit", PODS, 'made["/keys"] / "network.key"'),
+    ("kubectl create secret generic peerkit", PODS, '("network.key", "0123456789abcdef" * 4)'),
     ("kubectl apply --filename examples/kubernetes/peerkit.yaml", PODS, "examples/kubernetes/peerkit.yaml"),
     ("kubectl exec peerkit-0 -- peerkit-node members", PODS, '"alive":{len(pods)},'),
     ("systemctl enable --now peerkit-node", "tests/integration/systemd_unit.py", '"--unit=peerkit-node.service"'),

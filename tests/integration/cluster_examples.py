@@ -41,8 +41,8 @@ class ExamplesCase(unittest.TestCase):
         self.ports, self.web_ports = ports[:3], ports[3:]
         self.peers = ",".join(f"127.0.0.1:{port}" for port in self.ports)
 
-    def start(self, name: str | pathlib.Path, number: int, *more: str) -> "subprocess.Popen[str]":
-        command = [EXAMPLES / name, self.key, str(self.ports[number]), self.peers, *more]
+    def start(self, name: str | pathlib.Path, number: int, *more: str, seeds: bool = True) -> "subprocess.Popen[str]":
+        command = [EXAMPLES / name, self.key, str(self.ports[number]), self.peers if seeds else "", *more]
         process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
@@ -93,7 +93,7 @@ class ClusterExamples(ExamplesCase):
             values = [f"value {number}" for number in range(VALUES)]
             self.until(lambda: ask_for_each(process, "get key{0}") == values, f"values are lost after {after}", 300)
 
-        first = self.start("cache", 0)
+        first = self.start("cache", 0, seeds=False)
         self.until(lambda: self.ask(first, "set key0 value 0") == "ok", "the first process owns no key")
         self.assertEqual(set(ask_for_each(first, "set key{0} value {0}")), {"ok"})
         second = self.start("cache", 1)

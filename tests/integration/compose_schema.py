@@ -37,8 +37,8 @@ COMMON = {
     "extensions": [EXTENSION], "publish_api": False,
 }  # fmt: skip
 NETWORKS = {
-    "static": {**COMMON, "discovery": "static", "nodes": [{}, NODE, {}]},
-    "dns_pattern": {**COMMON, "discovery": "dns_pattern", "domain": "example.org", "nodes": [{}, NODE]},
+    "static": {**COMMON, "discovery": "static", "nodes": [{"address": "192.0.2.1"}, NODE, {"address": "192.0.2.3"}]},
+    "dns_pattern": {**COMMON, "discovery": "dns_pattern", "domain": "example.org", "nodes": [{"address": "192.0.2.1"}, NODE]},
     "tailscale": {**COMMON, "discovery": "tailscale", "nodes": [{}, {"labels": {"gpu": ""}}]},
 }
 
@@ -105,6 +105,7 @@ class Schemas(unittest.TestCase):
             (changed(dns, ("domain",), "a..b"), False),
             (changed(tailnet, ("domain",), "example.org"), False),
             (changed(static, ("extensions", 0, "id"), None), False),
+            (changed(static, ("nodes", 0), {}), False),
             (changed(static, ("nodes",), [{}] * 99), True),
             (changed(static, ("nodes",), [{}] * 100), False),
             (changed(static, ("nodes", 1, "api_port"), 65536), False),

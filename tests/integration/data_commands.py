@@ -30,7 +30,7 @@ class OldNode(http.server.BaseHTTPRequestHandler):
 class DataCommands(ApiCase):
     def setUp(self):
         super().setUp()
-        self.start(0, "--map", "m,sharded=1", "--on-query", "echo=cat")
+        self.start(0, "--map", "m,sharded=1", "--on-query", "echo=cat", "--new-cluster")
         self.settle(0)
 
     def words(self, command, *arguments):

@@ -29,7 +29,7 @@ class Maps:
 
     def start_map(self, nodes=1):
         for number in range(nodes):
-            self.start_at(number, "127.0.0.1", "127.0.0.1", "--store", "memory", "--map", self.flag)
+            self.start_at(number, "127.0.0.1", "127.0.0.1", "--store", "memory", "--new-cluster", "--map", self.flag)
         self.settle(*range(nodes))
 
     def fill(self, count, value):
@@ -75,7 +75,7 @@ class Maps:
             self.assertEqual(len(json.loads(response.read().partition(b"\r\n\r\n")[2])["values"]), 20)
 
     def test_an_empty_snapshot_is_just_the_marker(self):
-        self.start(0, "--store", "memory", "--map", self.flag)
+        self.start(0, "--store", "memory", "--new-cluster", "--map", self.flag)
         self.assertEqual(next(self.stream("GET", "/maps/m?watch=yes&snapshot=yes")), MARKER)
 
     def test_a_listing_that_is_cut_off_does_not_look_complete(self):

@@ -99,7 +99,7 @@ class Operations(OperationsCase):
         self.assertIn("nowhere to drain to", self.call("drain", status=1))
 
     def test_drain_refuses_while_a_replicated_map_has_no_other_replica(self):
-        self.form(1, "--map", "flags")
+        self.form(1, "--map", "flags", "--new-cluster")
         self.fill("flags")
         self.assertIn("only replica of the map flags", self.call("drain", status=1))
         self.start(1, "--map", "flags")

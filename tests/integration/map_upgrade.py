@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A cluster with data is upgraded from the real peerkit-node of releases 0.2 and 0.3, live and after a full stop,
-# and rolled back to 0.3.
+# A cluster with data is upgraded from the real peerkit-node of releases 0.2 to 0.4, live and after a full stop,
+# and rolled back to 0.3 and 0.4.
 """Needs PEERKIT_EXAMPLES_DIR, and builds the old daemons in release_0_*/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
 import collections
 import concurrent.futures
@@ -17,7 +17,8 @@ from map_operations import KEYS, OperationsCase
 from replaced_nodes import INSIDE, PATIENCE, PROGRAM, Node, main
 from two_releases import BUILD, build_release
 
-RELEASES = {"202b56ec": BUILD.parent / "release_0_2/peerkit-node", "a76a4e4a": BUILD.parent / "release_0_3/peerkit-node"}
+RELEASES = {commit: BUILD.parent / f"release_0_{minor}/peerkit-node"
+            for minor, commit in ((2, "202b56ec"), (3, "a76a4e4a"), (4, "b810400f"))}
 
 
 class Upgrade(OperationsCase):
@@ -96,7 +97,7 @@ class Upgrade(OperationsCase):
 
 
 class UpgradeFrom03(Upgrade):
-    commit = "a76a4e4a"
+    commit, version = "a76a4e4a", "peerkit-node 0.3.0"
 
     def write(self, name, node):
         """Adds, overwrites and erases keys, with TTLs, and increments a counter. Every write must be acknowledged."""
@@ -136,9 +137,9 @@ class UpgradeFrom03(Upgrade):
         members = json.loads(self.request("GET", "/members")[1])["members"]
         self.assertEqual({member["version"] for member in members}, {version})
 
-    def test_a_rolling_restart_returns_to_0_3_with_every_acknowledged_write(self):
+    def test_a_rolling_restart_returns_to_the_old_release_with_every_acknowledged_write(self):
         current = subprocess.run([PROGRAM, "--version"], capture_output=True, text=True, check=True).stdout.strip()
-        # With --map-keep-on-stop, 0.3 can get a node's share of `single` only from the file that this release wrote.
+        # With --map-keep-on-stop, it can get a node's share of `single` only from the file that this release wrote.
         for mode in "memory", "handoff", "keep":
             with self.subTest(mode):
                 self.acknowledged = {name: {} for name in ("flags", "sessions", "single")}
@@ -152,10 +153,48 @@ class UpgradeFrom03(Upgrade):
                     self.launch(node)
                 self.wait_for_maps()
                 self.roll_to(PROGRAM, current)
-                self.roll_to(RELEASES[self.commit], "peerkit-node 0.3.0")
+                self.roll_to(RELEASES[self.commit], self.version)
                 self.assertEqual(list(self.scratch.rglob("*quarantined*")), [])
             while self.nodes:
                 self.nodes.pop().kill()
+
+
+class UpgradeFrom04(UpgradeFrom03):
+    commit, version = "b810400f", "peerkit-node 0.4.0"
+
+    def test_the_upgrade_steps_can_be_taken_beforehand(self):
+        steps = ["--store", "memory", "--map-fail-on-loss", "--api-bind", "127.0.0.1", "--strict"]
+        for number in range(3):
+            node = Node(self.scratch, number)
+            node.command[0] = RELEASES[self.commit]
+            node.command += ["--map", "flags,sessions=2", *steps]
+            self.launch(node)
+        self.wait_for_maps()
+        self.fill("sessions")
+        for number, node in enumerate(self.nodes):
+            node.command[0] = PROGRAM
+            self.restart(number)
+            self.wait_for_maps()
+            for other in range(3):
+                self.assertEqual(self.keys("sessions", other), set(KEYS))
+                self.assertNotIn(b"options_differ", self.request("GET", "/health", node=other)[1])
+
+    def test_one_upgraded_node_keeps_lost_keys_from_reading_as_missing(self):
+        for number in range(3):
+            node = Node(self.scratch, number)
+            node.command[0] = RELEASES[self.commit] if number else PROGRAM
+            node.command += ["--map", "sessions=1"]
+            self.launch(node)
+        self.wait_for_maps()
+        self.fill("sessions")
+        self.nodes[2].kill()
+        self.until(lambda: all(self.maps(node)["sessions"]["holders"] == 2 for node in (0, 1)), "the replica is dead")
+        for node in 0, 1:
+            with concurrent.futures.ThreadPoolExecutor(len(KEYS)) as pool:
+                reads = pool.map(lambda key, node=node: self.request("GET", f"/maps/sessions/{key}", node=node)[0], KEYS)
+                self.assertEqual(set(reads), {200, 503})
+        self.call("accept-loss", "sessions")
+        self.until(lambda: self.request("GET", "/maps/sessions", node=1)[0] == 200, "the map continues")
 
 
 if __name__ == "__main__":

@@ -97,7 +97,7 @@ class ThreeHolders(DataCase):
             for key in ("a/1", "a/2", "a/3", "b"):
                 self.call("set", name, key, "v")
             page = json.loads(self.request("GET", f"/maps/{name}?prefix=a/&after=a/1&limit=1")[1])
-            self.assertEqual(page, {"values": [{"key": "a/2", "value": "v"}]})
+            self.assertEqual(page, {"values": [{"key": "a/2", "value": "v"}], "more": True})
 
     def test_a_value_ends_with_its_time_to_live(self):
         self.call("set", "sessions", "k", "v", "--ttl", "1")
@@ -149,13 +149,16 @@ class OneHolder(DataCase):
         for file in (self.scratch / "state0").iterdir():
             file.chmod(0o600)
         self.hold(0, "--map-wait-for-return", "1")  # its seeds, which never start, might have other partitions
+        self.until(lambda: "accept the loss" in self.nodes[0].log.read_text(), "the node gives up waiting")
+        self.assertEqual(self.request("GET", "/ready")[0], 503)
+        self.call("accept-loss", "sessions")
         self.settle(0)
         for name in ("flags", "sessions"):
             self.assertEqual(self.call("get", name, "kept"), "second")
             self.call("get", name, "erased", status=1)
 
     def test_bad_requests_get_their_reason(self):
-        self.hold(0, "--map-size", "1")
+        self.hold(0, "--map-size", "1", "--new-cluster")
         self.settle(0)
         for method, path, body, status, reason in (
             ("GET", "/maps/other/k", None, 404, "it has flags, sessions"),
@@ -175,7 +178,7 @@ class OneHolder(DataCase):
                 self.assertIn(reason, got[1].decode().replace(",0", "0"))
 
     def test_a_full_map_refuses_writes_and_keeps_its_values(self):
-        self.hold(0, "--map-size", "1")
+        self.hold(0, "--map-size", "1", "--new-cluster")
         self.settle(0)
         statuses = [self.request("PUT", f"/maps/flags/{key}", b"v" * 60000)[0] for key in range(18)]
         self.assertEqual(statuses, [200] * 17 + [507])

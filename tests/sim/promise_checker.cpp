@@ -321,9 +321,15 @@ TEST_CASE("the entry checker rejects a subtle bug against each guarantee") {
         {"each version of an entry is reported at most once", [](auto& h) { h.copies[0].repeated_events = 1; }},
         {"the latest version of an entry is reported", [](auto& h) { h.copies[0].reported["key"] = "old"; }},
         {"the latest version of an entry is reported", [](auto& h) { h.copies[0].reported["erased"] = "old"; }},
+        {"the entries of a dead member are reported as erased",
+         [](auto& h) {
+             h.owners[0].runs = false;
+             h.copies[0].at_death = h.copies[0].values;
+         }},
         {"the entries of a dead member stay",
          [](auto& h) {
              h.owners[0].runs = false;
+             h.copies[0].reported.clear();
              h.copies[0].at_death = {{"key", "new"}, {"other", "new"}};
          }},
     };

@@ -33,9 +33,9 @@ struct entry_copy {
     std::uint32_t node = 0;
     std::uint32_t owner = 0;
     entry_values values{};
-    entry_values reported{}; ///< by events
-    unsigned repeated_events = 0;
-    entry_values at_death{}; ///< the values when this member last suspected the owner
+    entry_values reported{};      ///< by events
+    unsigned repeated_events = 0; ///< not counting those with a death of the owner in between
+    entry_values at_death{};      ///< the values when this member last suspected the owner
 };
 
 /// A write or erasure of an entry, or of a `shared_map` key.
@@ -98,15 +98,22 @@ inline constexpr about_entries entries[]{
      }},
     {"each version of an entry is reported at most once",
      [](auto const& owner, auto const& copy) {
-         // Manual (docs/reference/delivery.md): "The exception is an entry evicted under memory pressure, which is
-         // reported again if it returns."
+         // Manual (docs/reference/delivery.md): "The exceptions are an entry evicted under memory pressure and one
+         // whose owner was declared dead, which are reported again if they return."
          return owner.may_overflow || copy.repeated_events == 0;
      }},
     {"the latest version of an entry is reported",
      [](auto const& owner, auto const& copy) {
+         if (!owner.runs) return true; // see the next promise
          // Manual (docs/reference/delivery.md): "If the two sessions together exceed 256 entries or 64 KiB, the oldest
          // entries of the previous session are dropped without an event."
          return owner.may_overflow ? std::ranges::includes(copy.reported, copy.values) : copy.reported == copy.values;
+     }},
+    {"the entries of a dead member are reported as erased",
+     [](auto const& owner, auto const& copy) {
+         return owner.runs || std::ranges::none_of(copy.reported, [&](auto const& entry) {
+                    return !owner.may_overflow || copy.values.contains(entry.first);
+                });
      }},
     {"the entries of a dead member stay",
      [](auto const& owner, auto const& copy) { return owner.runs || copy.values == copy.at_death; }},

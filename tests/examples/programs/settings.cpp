@@ -146,6 +146,7 @@ std::vector<row> const of_node{
     {"--map-evict", kind::yes_no, "yes", "maybe"},
     {"--map-wait-for-return", kind::number, "5 s", "5G"},
     {"--map-fail-on-loss", kind::yes_no, "yes", "maybe"},
+    {"--new-cluster", kind::yes_no, "yes", "maybe"},
     {"--map-keep-on-stop", kind::yes_no, "yes", "maybe"},
     {"--confirm", kind::number, "2", "all"},
     {"--ttl", kind::number, "5m", "0"},

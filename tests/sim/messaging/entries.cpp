@@ -92,6 +92,11 @@ private:
             ++copy.repeated_events;
     }
     void on_event(node_index machine, gossip::event const& event) {
+        if (event.kind == gossip::event_kind::member_dead || event.kind == gossip::event_kind::member_left) {
+            node_index const owner = cluster_.index_of(event.subject);
+            std::erase_if(apps_[machine].reported_versions,
+                          [&](auto const& seen) { return std::get<0>(seen) == owner; });
+        }
         if (cluster_.elapsed() < load_end()) {
             // Many applications put their entries at startup, before those of an earlier run have come back.
             if (event.kind == gossip::event_kind::listening && draw(2) == 0) random_burst(machine);

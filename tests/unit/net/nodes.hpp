@@ -72,6 +72,7 @@ inline node_config quick(std::string name, std::vector<ip_endpoint> where = {}) 
     config.schedule.retry_first = 200ms;
     config.schedule.retry_most = 1s;
     config.schedule.contact_period = 500ms;
+    config.new_cluster = where.empty();
     config.discovery = seeds{std::move(where)};
     return config;
 }

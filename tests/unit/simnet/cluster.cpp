@@ -259,3 +259,15 @@ TEST_CASE_FIXTURE(three_servers, "the entries of a departed member are gone unti
     CHECK(cluster[0].entries_with("shard/").empty());
     CHECK(reported == "shard/7=ready shard/7=gone shard/7=ready shard/7=gone ");
 }
+
+TEST_CASE_FIXTURE(three_servers, "the entries of a banned member are reported as erased") {
+    REQUIRE(cluster[1].put("shard/7", "ready"));
+    cluster.run_for(5s);
+    std::vector<std::string> erased;
+    cluster[0].on_entry("shard/", [&](net::entry_change const& change) {
+        if (change.erased) erased.emplace_back(change.key);
+    });
+    REQUIRE(cluster[0].ban(cluster[1].id()));
+    cluster.run_for(5s);
+    CHECK(erased == std::vector<std::string>{"shard/7"});
+}

@@ -215,11 +215,11 @@ void add_maps(reader& all, run_settings& s) {
     all.yes_no("--map-fail-on-loss", s.map_fail_on_loss,
                "Keep partitions that have lost all their replicas unavailable until `accept-loss`; with no, continue "
                "without their keys (default: yes, unless --map-evict is set)");
+    all.yes_no("--map-keep-on-stop", s.map_keep_on_stop,
+               "On stopping, keep this node's partitions in --state-dir for its restart instead of handing them off");
     all.yes_no("--new-cluster", s.new_cluster,
                "Create the maps even if no seed responds; only for the first start of a cluster whose first node has "
                "to work alone");
-    all.yes_no("--map-keep-on-stop", s.map_keep_on_stop,
-               "On stopping, keep this node's partitions in --state-dir for its restart instead of handing them off");
 }
 
 void add_dns(reader& all, dns_settings& s) {

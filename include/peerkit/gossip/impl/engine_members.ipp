@@ -350,9 +350,15 @@ PEERKIT_DECL bool engine_core::claim_name(wire::record_view const& record, slot 
     return true;
 }
 
-/// Forgets a member that may be alive. The host first gets the event that it is dead.
+/// Forgets a member that may be alive. The host first learns that its entries are gone and that it is dead.
 PEERKIT_DECL void engine_core::drop(slot at, cause why, short_id by) {
     if (table_[at].state <= member_state::suspect) {
+        entries_.store().for_each(at, {}, [&](wire::entry_view const& entry) {
+            event erased = make_event(at, event_kind::entry_erased, why, by, {});
+            erased.key = bounded_text<limits::entry_key>::cut(entry.key());
+            erased.version = entry.version();
+            out().notify(erased);
+        });
         save_evidence(at);
         suspicions_.stop(table_, at);
         set_state(at, member_state::dead);
