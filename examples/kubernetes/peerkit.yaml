@@ -69,7 +69,7 @@ metadata:
     app: peerkit
 spec:
   serviceName: peerkit
-  replicas: 3
+  replicas: 3 # a new pod is not ready until it has joined another
   podManagementPolicy: Parallel # no pod is ready by itself, whether it is new or back after a full shutdown
   selector:
     matchLabels:
@@ -94,7 +94,7 @@ spec:
         - name: peerkit-node
           image: peerkit-node # as your registry calls it
           args:
-            - --strict # a likely mistake in the settings stops the rollout
+            - --strict # even a harmless warning about the settings stops the rollout
             - --strategy=kubernetes service=peerkit # the service above, in this namespace
             - --network-key-file=/keys/network.key
             - --state-dir=/state/node # a node refuses the volume itself where all users may write to it, as on kind and k3s

@@ -132,7 +132,7 @@ groups:
         annotations:
           summary: >-
             {{ $value }} partitions of the map {{ $labels.map }} have no replica within reach. Run
-            `peerkit-node status` to see which nodes to start.
+            `peerkit-node status` to see which nodes to start. If they are gone for good, use accept-loss.
 
       - alert: PeerkitMapLostData
         expr: group by (map) (increase(peerkit_node_map_lost_partitions_total[15m]) > 0)
