@@ -44,7 +44,7 @@ dpkg --install /peerkit.deb | grep 'needs a network key'
 test "$(stat -c '%U %a' /var/lib/peerkit)" = 'peerkit 700'
 test -z "$(find /var/lib/peerkit /etc/systemd/system -mindepth 1)"
 runuser -u peerkit -- peerkit-node psk /var/lib/peerkit/network.key
-runuser -u peerkit -- peerkit-node psk /var/lib/peerkit/api.token
+runuser -u peerkit -- sh -c 'umask 077; peerkit-node psk >/var/lib/peerkit/api.token'
 sed -i 's/^#\\([a-z]\\)/\\1/' /etc/peerkit/node.conf
 runuser -u peerkit -- peerkit-node --config /etc/peerkit/node.conf --network-key-file /var/lib/peerkit/network.key --check
 dpkg --install /peerkit.deb

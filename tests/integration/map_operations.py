@@ -202,6 +202,18 @@ class Operations(OperationsCase):
         self.assertEqual(self.stop(0), 5)
         self.assertIn("the map flags has keys or counters that no other replica", self.nodes[0].log.read_text())
 
+    def test_a_map_file_that_lost_its_end_after_a_clean_stop_is_not_served(self):
+        self.form(1, "--map", "flags,sessions=1", "--new-cluster", stored=True)
+        self.fill("flags")
+        self.fill("sessions")
+        self.assertEqual(self.stop(0), 0)
+        for name in "flags.map", "sessions.shards":
+            file = self.scratch / "state0" / name
+            file.write_bytes(file.read_bytes()[:-600])
+        self.nodes[0].start()
+        self.until(lambda: self.nodes[0].log.read_text().count('"Map files"') >= 2, "both maps report the damage")
+        self.assertFalse(self.is_ready(0))
+
     def test_a_damaged_or_mistaken_map_file_is_not_served(self):
         state = self.scratch / "state"
         self.start(0, "--map", "flags", "--state-dir", state, "--new-cluster")
@@ -218,6 +230,7 @@ class Operations(OperationsCase):
             file.write(bytes(100))
         self.nodes[0].start()
         self.until(lambda: "no intact replica" in self.nodes[0].log.read_text(), "the node reports the damage")
+        self.assertIn("remove --new-cluster", self.nodes[0].log.read_text())
         self.assertFalse(self.is_ready(0))
         self.call("accept-loss", "flags")
         self.assertTrue(0 < len(self.keys("flags")) < len(KEYS))

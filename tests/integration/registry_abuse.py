@@ -199,11 +199,11 @@ class Protocol(Case):
         checked = subprocess.run(["promtool", "check", "metrics"], input=metrics.body, capture_output=True)
         self.assertEqual(checked.returncode, 0, checked.stderr + checked.stdout)
 
-    def test_a_taken_port_leads_to_the_next_with_a_warning(self):
-        one = self.registry()
-        two = self.registry(port=one.port)
-        self.assertGreater(two.port, one.port)
-        self.assertTrue(any(f"{one.port} is taken" in line for line in two.log), two.log)
+    def test_an_explicit_port_that_is_taken_is_an_error(self):
+        command = [REGISTRY, "--port", str(self.registry().port)]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=60)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertIn('upgrade step "API port"', done.stderr)
 
 
 class Limits(Case):

@@ -37,8 +37,10 @@ public:
         auto server = net::registry_server::start(loop_.get_executor(), configure());
         if (!server) {
             bool const promotable = server.error() == registry::registry_error::needs_promotion;
+            bool const is_taken = server.error() == net::net_error::port_in_use;
             throw refusal{exit_failed, "cannot start the registry: " + server.error().message() +
-                                           (promotable ? "; if its root is lost, use --promote" : "")};
+                                           (promotable ? "; if its root is lost, use --promote" : "") +
+                                           (is_taken ? "; see upgrade step \"API port\"" : "")};
         }
         auto const& logic = server->logic();
         print("registry " + logic.options().name + " (" + std::string{to_string(logic.options().role)} +
@@ -64,6 +66,7 @@ private:
         config.http = settings_.http;
         config.polls = settings_.polls;
         config.stays = !settings_.port_given;
+        if (settings_.port_given) config.http.ports = 1;
         config.root = settings_.root;
         config.ca_file = settings_.ca_file;
         if (!settings_.root.empty()) config.client = make_client();

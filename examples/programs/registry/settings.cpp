@@ -97,11 +97,11 @@ void read_secrets(settings& s, program_settings::reader const& given) {
     if (s.secret_file.empty()) {
         flag = "--token-file";
         s.secret_file = s.token_file;
-        if (given.where(flag) == old_variable)
+        if (given.where(flag).ends_with(old_variable))
             program_settings::refuse_mistake(
                 std::string{old_variable} +
                 " would make the nodes' token the secret that registries share; use PEERKIT_REGISTRY_SECRET_FILE");
-    } else if (!s.token_file.empty() && given.where("--token-file") != old_variable) { // the variable may be for a node
+    } else if (!s.token_file.empty() && !given.where("--token-file").ends_with(old_variable)) { // may be for a node
         refuse(given.where("--secret-file") + " and " + given.where("--token-file") +
                ": are the same setting; give only one");
     }
@@ -167,7 +167,7 @@ program_settings::command_line declare_settings(settings& s) {
     all.url("--root", s.root, "URL of the root registry, for a replica");
     all.text("--name", s.options.name, "NAME", "Name that identifies this replica to its root (default: host:port)");
     all.address("--bind", s.http.address, "Address to listen on; :: means all interfaces (default: 127.0.0.1)");
-    all.number("--port", s.http.port, unit::port, "Port to listen on; falls back to the next free port");
+    all.number("--port", s.http.port, unit::port, "Port to listen on; if not set, falls back to the next free port");
     all.list("--public-name", s.options.names, list_of::words, "HOST[:PORT],...",
              "Additional names by which nodes reach this registry, such as through a proxy or NAT",
              [](program_settings::value const& v) { return program_settings::read_endpoint(v, v.text, 0); });

@@ -31,6 +31,8 @@ def tell_node(programs, maps):
     for part in ("node", maps):
         shutil.copytree(programs.place / part, state, dirs_exist_ok=True)
     words = "--network-key-file net.key --bind 127.0.0.1 --port 26510 --api-port 26511 --map flags,cache=2,compacted"
+    # Upgrade step "New clusters": without it, the node leaves it to its stored peer to create a map that has no file.
+    words += "" if (state / "compacted.map").exists() else " --new-cluster"
     node = programs.start("peerkit-node", *words.split(), "--state-dir", state)
     for name in ("flags", "cache", "compacted"):
         for one in get(f"/maps/{name}")["values"]:

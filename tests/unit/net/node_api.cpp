@@ -194,7 +194,7 @@ TEST_CASE("a remote client sees members, but no entries and messages") {
     CHECK(own.has(R"({"payload":"secret"})"));
     CHECK(page.has("event: hidden\ndata: {\"time\":\""));
     CHECK_FALSE(page.has("secret"));
-    CHECK(has(s.ask("GET /entries"), "secret-value"));
+    CHECK(has(s.ask("GET /entries?departed=yes"), "secret-value"));
     std::string const refused = s.ask("GET /entries", {}, host);
     CHECK(has(refused, " 403 "));
     CHECK(has(refused, "--api-read all"));

@@ -247,7 +247,7 @@ void add_hosted_registry(reader& all, run_settings& s) {
     all.address("--registry-bind", s.registry.bind,
                 "Address of the embedded registry; :: means all interfaces (default: loopback)");
     all.number("--registry-port", s.registry.port, unit::port,
-               "Registry port; falls back to the next free port (default: the previous port, or 8000)");
+               "Registry port (default: the previous port, or the first free one from 8000)");
 }
 
 void add_output(reader& all, run_settings& s) {
@@ -309,7 +309,7 @@ void add_run(reader& all, run_settings& s) {
     add_hosted_registry(all, s);
     add_output(all, s);
     for (char const* const flag : {"--bind", "--api-bind", "--api-token-file", "--api-proxies", "--state-dir",
-                                   "--identity-file", "--check-service", "--registry-ca-file"})
+                                   "--identity-file", "--check-service", "--registry-ca-file", "--registry-token-file"})
         all.find(flag)->protects = true;
 }
 

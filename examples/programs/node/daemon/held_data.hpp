@@ -37,6 +37,7 @@ private:
 
 /// Refuses a map that --state-dir has as the other kind, without opening any file. @throws refusal
 void check_map_files(run_settings const& settings);
+[[nodiscard]] bool has_all_map_files(run_settings const& settings);
 
 } // namespace node_program
 

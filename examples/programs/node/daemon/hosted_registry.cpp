@@ -85,7 +85,10 @@ hosted_registry::hosted_registry(run_settings const& settings, std::function<voi
         // Where this node is reached from outside, its registry is, too.
         for (typed_address const& a : settings.self.addresses) config.options.names.emplace_back(a.address, 0);
         config.http.address = wanted.bind;
-        if (wanted.port != 0) config.http.port = wanted.port;
+        if (wanted.port != 0) {
+            config.http.port = wanted.port;
+            config.http.ports = 1;
+        }
         config.stays = wanted.port == 0;
         config.root = wanted.root;
         config.ca_file = settings.discovery.value_of("--registry-ca-file");
@@ -94,7 +97,11 @@ hosted_registry::hosted_registry(run_settings const& settings, std::function<voi
         open_database(settings.state_directory, config);
         return config;
     });
-    if (!made) throw refusal{exit_failed, "--serve-registry: " + made.error().message()};
+    if (!made) {
+        bool const is_taken = made.error() == net::net_error::port_in_use;
+        throw refusal{exit_failed, "--serve-registry: " + made.error().message() +
+                                       (is_taken ? "; see upgrade step \"API port\"" : "")};
+    }
     state_->registry.emplace(std::move(*made));
     where_ = state_->registry->local();
     if (where_.address.is_unspecified()) where_.address = ip_address::v4(127, 0, 0, 1);

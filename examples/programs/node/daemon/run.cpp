@@ -406,6 +406,10 @@ private:
 int run(run_settings& settings, reader const& given) {
     settings.warnings = given.warnings;
     check(settings, given);
+    // Not an error even with --strict, or a node that crashes during its first run could not restart.
+    if (settings.new_cluster && has_all_map_files(settings))
+        settings.warnings.emplace_back("the maps exist, so remove --new-cluster; with it, this node would serve empty "
+                                       "maps if it lost its files");
     if (!settings.check_only) return program{settings, given}.run();
     program_settings::print_warnings(settings.warnings);
     check_state(settings);

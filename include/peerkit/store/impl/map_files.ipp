@@ -3,6 +3,7 @@
 #ifndef PEERKIT_STORE_IMPL_MAP_FILES_IPP
 #define PEERKIT_STORE_IMPL_MAP_FILES_IPP
 
+#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/data/detail/storage/map_loader.hpp>
 #include <peerkit/store/detail/map_files.hpp>
 #include <peerkit/store/error.hpp>
@@ -50,7 +51,7 @@ PEERKIT_DECL result<bool> map_files::has_only(std::string const& other_name) con
     });
 }
 
-PEERKIT_DECL result<bool> map_files::load(data::detail::map_store& target) const {
+PEERKIT_DECL result<bool> map_files::load(data::detail::map_store& target) {
     using enum data::detail::map_loader::load_error;
     data::detail::map_loader loader{target};
     for (bool const is_continuation : {false, true}) {
@@ -68,14 +69,37 @@ PEERKIT_DECL result<bool> map_files::load(data::detail::map_store& target) const
         case newer_format: return fail(store_error::newer_format, loader.format(), "map");
         }
     }
+    salt_ = loader.salt();
+    auto const has_end = directory_->read_parts(end_name_, [&](byte_view record) {
+        byte_reader in{record};
+        std::uint64_t const salt = in.u64(), size = in.u64();
+        if (in && salt == salt_) loader.expect_size(size);
+    });
+    if (!has_end) return fail(has_end.error());
     discard_snapshot();
     return loader.finish();
+}
+
+PEERKIT_DECL void map_files::record_end() {
+    if (synced_size_ == 0) return;
+    byte_sink record;
+    record.u64(salt_);
+    record.u64(synced_size_);
+    // If this fails, the file loads as it would after a crash.
+    static_cast<void>(directory_->replace(end_name_, as_text(record.bytes())));
 }
 
 PEERKIT_DECL result<void> map_files::write(data::detail::disk_write const& request) {
     result<void> outcome = append(request);
     if (outcome && request.completes_snapshot) outcome = install_snapshot();
-    if (outcome) return outcome;
+    if (outcome) {
+        if (auto const header = data::detail::map_file_header::read(request.header))
+            (request.is_snapshot_file ? snapshot_salt_ : salt_) = header->salt;
+        if (request.completes_snapshot) salt_ = snapshot_salt_;
+        if (request.completes_snapshot || !request.is_snapshot_file)
+            synced_size_ = request.offset + request.frames.size();
+        return outcome;
+    }
     discard_snapshot();
     if (!request.is_map_empty || outcome.error() != store_error::full) return outcome;
     // Both files hold only superseded records, and nothing else would ever free their space.

@@ -49,6 +49,27 @@ TEST_CASE("a map goes on after the end of a write that was cut off") {
     CHECK(again.all.values() == 2);
 }
 
+TEST_CASE("a file that was closed cleanly is damaged if any part of its end is lost") {
+    tests::scratch_directory const scratch;
+    std::string const place = scratch.path(), file = place + "/m.map";
+    for (std::string const key : {"first", "second"}) {
+        stored_map map{place};
+        REQUIRE(map.is_damaged == false);
+        map.set(key);
+        map.files.record_end();
+    }
+    std::string const intact = scratch.read("m.map");
+    for (std::size_t size = 0; size < intact.size(); ++size) {
+        CAPTURE(size);
+        std::ofstream{file, std::ios::binary} << intact.substr(0, size);
+        CHECK(stored_map{place}.is_damaged == true);
+        std::string flipped = intact;
+        flipped[size] = static_cast<char>(~flipped[size]);
+        std::ofstream{file, std::ios::binary} << flipped;
+        CHECK(stored_map{place}.is_damaged != false);
+    }
+}
+
 TEST_CASE("the files of a map belong to one holder at a time") {
     tests::scratch_directory const scratch;
     std::string const place = scratch.path();

@@ -37,7 +37,7 @@ public:
     /// Explains why the group has not settled, as the rest of a sentence about the map.
     [[nodiscard]] static std::string waiting_for_peers() {
         return " is waiting for this node to find its peers; if it is the first node of a new cluster, start a second "
-               "one or declare the cluster new; see upgrade step \"New clusters\"";
+               "one or set new_cluster (--new-cluster); see upgrade step \"New clusters\"";
     }
     /// Whether a live member has opened only the other kind of map with this name.
     [[nodiscard]] bool has_other_kind() const { return member_with_other_kind().has_value(); }

@@ -37,6 +37,13 @@ public:
     /// The format of the latest file.
     [[nodiscard]] std::uint16_t format() const noexcept { return header_ ? header_->format : 0; }
 
+    /// The salt of the current file, or 0 if there is none.
+    [[nodiscard]] std::uint64_t salt() const noexcept { return current_file_.header.salt; }
+    /// Counts it as damage if the current file has no intact frames up to an offset that it is known to have reached.
+    void expect_size(std::uint64_t size) noexcept {
+        if (current_file_.size < size) on_damage();
+    }
+
     /// Starts the store's log. Returns true if damage was found; a torn final write does not count.
     PEERKIT_DECL bool finish();
 

@@ -136,6 +136,7 @@ public:
     [[nodiscard]] std::vector<std::weak_ptr<backlog_source>>& backlog_sources() noexcept { return backlog_sources_; }
     [[nodiscard]] std::vector<std::weak_ptr<trouble_source>>& trouble_sources() noexcept { return trouble_sources_; }
     [[nodiscard]] std::vector<std::weak_ptr<loss_source>>& loss_sources() noexcept { return loss_sources_; }
+    [[nodiscard]] std::shared_ptr<void>& past_loss() noexcept { return past_loss_; }
     [[nodiscard]] detail::trust_watcher& trust() noexcept { return trust_; }
     [[nodiscard]] detail::address_advertiser const& addresses() const noexcept { return addresses_; }
 
@@ -203,6 +204,7 @@ private:
     std::vector<std::weak_ptr<backlog_source>> backlog_sources_;
     std::vector<std::weak_ptr<trouble_source>> trouble_sources_;
     std::vector<std::weak_ptr<loss_source>> loss_sources_;
+    std::shared_ptr<void> past_loss_; ///< keeps the source for a map that has closed
     crypto::secure_rng random_;
     bool is_new_cluster_;
     result<void> leave_outcome_ = fail(net_error::stopped);

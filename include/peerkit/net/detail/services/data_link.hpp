@@ -57,8 +57,8 @@ public:
     }
     /// Adds what `source` returns to the node's `troubles` until the link closes.
     void report_troubles(trouble_source source) { troubles_ = node_->add_troubles(std::move(source)); }
-    /// Lets `source` report what `leave` discards, until the link closes.
-    void report_loss(loss_source source) { loss_ = node_->add_loss_source(std::move(source)); }
+    /// Lets `source` report what `leave` discards, or else what closing the link did.
+    void report_loss(loss_source source) { loss_ = node_->add_loss_source(loss_source_ = std::move(source)); }
     /// Whether the node has opened another map or pub/sub with this topic.
     [[nodiscard]] bool is_open(std::string_view other_topic) const { return node_->has_handler(other_topic); }
     /// Called after each input and once on closing, so that a persistent map can write its changes.
@@ -160,6 +160,7 @@ private:
     stop_state::hook stop_hook_;
     event_listener events_;
     std::shared_ptr<void> backlog_, troubles_, loss_;
+    loss_source loss_source_;
     node_timer timer_;
     time_point timer_deadline_ = never;
     bool is_tick_posted_ = false;

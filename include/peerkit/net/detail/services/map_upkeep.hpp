@@ -27,7 +27,7 @@ namespace net::detail {
     return troubles;
 }
 
-/// Adds a map's problems to the node's `troubles`, and its losses to the result of `leave`, until the link closes.
+/// Adds a map's problems to the node's `troubles` until the link closes, and its losses to the result of `leave`.
 inline void report_problems(data_link& link, data::detail::map_machine const& map) {
     link.report_troubles([&map] { return troubles_of(map); });
     link.report_loss([&map]() -> std::optional<discovery::notice> {

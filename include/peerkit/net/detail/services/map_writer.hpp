@@ -82,6 +82,7 @@ private:
             if (!outcome && map_.store().disk_error()) break;
         }
         files_.discard_snapshot();
+        files_.record_end();
     }
 
     std::weak_ptr<data_link> link_;

@@ -743,6 +743,10 @@ PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_loss_source(loss_source s
     return detail::add_source(runtime_->loss_sources(), std::move(source));
 }
 
+PEERKIT_NODE_DECL void node_base::add_past_loss(discovery::notice loss) {
+    runtime_->past_loss() = add_loss_source([loss = std::move(loss)] { return loss; });
+}
+
 PEERKIT_NODE_DECL bool node_base::expects_cluster() const { return runtime_->expects_cluster(); }
 
 PEERKIT_NODE_DECL bool node_base::may_have_unseen_peers() const noexcept { return runtime_->may_have_unseen_peers(); }

@@ -57,6 +57,9 @@ PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> mach
 
 PEERKIT_DECL void data_link::close() {
     auto const keep_alive = shared_from_this();
+    if (auto const source = std::exchange(loss_source_, nullptr); source && node_ && node_->running()) {
+        if (auto loss = source()) node_->add_past_loss(std::move(*loss));
+    }
     if (machine_) machine_->on_stop();
     if (machine_ && simulation_ != nullptr) simulation_->audit(topic_, {});
     if (node_ && machine_) node_->remove_handler(topic_);

@@ -35,7 +35,7 @@ TEST_CASE("a node reloads its allow and deny files, and logs invalid lines") {
 
     scratch.write("allow", a.id().to_string() + "\n" + b.id().to_string() + "\n" + c.id().to_string() + "  # new\n");
     CHECK(eventually(loop, [&] { return a.alive_count() == 3; }));
-    scratch.write("allow", "c\n");
+    scratch.write("allow", "c\n" + a.id().to_string() + "\n" + b.id().to_string() + "\n" + c.id().to_string());
     CHECK(eventually(loop, [&] { return warnings.size() == 2; }));
     CHECK(warnings[1].find("allow:1: \"c\": write") != std::string::npos);
     scratch.write("deny", b.id().to_string());

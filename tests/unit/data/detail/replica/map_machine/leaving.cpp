@@ -47,6 +47,16 @@ TEST_CASE("leave fails on a node that is cut off with unreplicated writes") {
     }
 }
 
+TEST_CASE("leave fails if a map was closed before its writes were replicated") {
+    for (peerkit::duration const pause : {0s, 10s}) {
+        tests::replicated_cluster c{2};
+        c.fill(1, 50);
+        if (pause != 0s) c.run_for(pause);
+        c.map(1) = peerkit::net::replicated_map::open(c[1], "other").value();
+        CHECK(count_losses(c, {1}) == (pause == 0s ? 1 : 0));
+    }
+}
+
 TEST_CASE("only the last node of an in-memory map reports a loss") {
     tests::replicated_cluster replicated{2};
     replicated.fill(0, 50);
