@@ -150,7 +150,7 @@ class OneHolder(DataCase):
             file.chmod(0o600)
         self.hold(0, "--map-wait-for-return", "1")  # its seeds, which never start, might have other partitions
         self.until(lambda: "accept the loss" in self.nodes[0].log.read_text(), "the node gives up waiting")
-        self.assertEqual(self.request("GET", "/ready")[0], 503)
+        self.assertEqual(self.request("GET", "/maps/sessions/absent")[0], 503)
         self.call("accept-loss", "sessions")
         self.settle(0)
         for name in ("flags", "sessions"):

@@ -53,7 +53,8 @@ public:
     /// Describes the data that would be gone if the node stopped now.
     [[nodiscard]] std::optional<map_problem> loss_on_stop() const {
         bool const is_stored = store_.has_log() && !store_.disk_error();
-        if (is_stored || !store_.has_lasting_values() || !overview().has_sole_copy) return std::nullopt;
+        if (is_stored || !store_.has_lasting_values() || !(overview().has_sole_copy || has_writes_in_flight()))
+            return std::nullopt;
         return map_problem{data_error::sole_copy_discarded,
                            problems_.subject() + " has keys or counters that no other replica is known to have, and " +
                                (store_.has_log() ? "cannot be written to disk" : "is held only in memory") +
@@ -75,6 +76,8 @@ protected:
         group_.enable_detours();
     }
 
+    /// Whether writes that have already succeeded are still on their way to their first other replica.
+    [[nodiscard]] virtual bool has_writes_in_flight() const { return false; }
     /// Called after each successful disk write, to resume whatever waits for `map_store::is_durable`.
     virtual void on_durable() = 0;
     virtual void on_disk_error() {}

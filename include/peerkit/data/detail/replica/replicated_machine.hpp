@@ -93,6 +93,10 @@ private:
     /// A node that reaches its peers notices a revert within this time.
     static constexpr duration revert_detection_time = std::chrono::seconds{5};
 
+    [[nodiscard]] bool has_writes_in_flight() const override {
+        return acks_.unacknowledged() != 0 && publisher_.backlog()() != 0;
+    }
+
     void on_durable() override { acks_.poll(); }
 
     [[nodiscard]] result<void> write(record const& proposal) { return write(proposal, store_.clock().now()); }

@@ -17,6 +17,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <span>
@@ -86,6 +87,8 @@ private:
     std::shared_ptr<event_handler const> event_handler_;
     entry_watch entries_;
     std::set<node_id> departed_; ///< the owners whose entries are hidden from `entries_`
+    /// The entries that were reported on their owner's return, whose own events may still have been queued then.
+    std::map<node_id, std::set<std::pair<std::uint64_t, std::size_t>>> replayed_;
     std::vector<std::weak_ptr<event_channel>> queues_;
     std::shared_ptr<change_feed> changes_;
 };

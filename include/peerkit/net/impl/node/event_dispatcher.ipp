@@ -79,9 +79,15 @@ PEERKIT_DECL void event_dispatcher::call_each(listener_list& listeners, gossip::
     }
 }
 
+/// Two sessions of an owner can give the same version to different entries.
+[[nodiscard]] inline std::pair<std::uint64_t, std::size_t> fingerprint_of(wire::entry_view const& entry) {
+    return {entry.version(), std::hash<std::string_view>{}(as_text(entry.bytes()))};
+}
+
 PEERKIT_DECL void event_dispatcher::call_entry_handlers(gossip::event const& event) {
     using enum gossip::event_kind;
     node_id const& owner = event.subject;
+    if (event.kind == member_dead || event.kind == member_left || event.kind == member_removed) replayed_.erase(owner);
     if (event.kind == member_removed) departed_.erase(owner);
     if (event.kind == member_up && departed_.erase(owner) != 0) report_all_entries(owner, false);
     if ((event.kind == member_dead || event.kind == member_left) && departed_.insert(owner).second)
@@ -94,6 +100,8 @@ PEERKIT_DECL void event_dispatcher::call_entry_handlers(gossip::event const& eve
     if (entries_.empty() || departed_.contains(owner)) return;
     auto const entry = context_.logic().get(owner, event.key.view());
     if (erased ? entry.has_value() : !entry || entry->version() != event.version) return;
+    auto const replayed = replayed_.find(owner);
+    if (entry && replayed != replayed_.end() && replayed->second.erase(fingerprint_of(*entry)) != 0) return;
     std::vector<std::byte> value; // a copy, because the handler may modify the entry table
     if (entry) value.assign(entry->value().begin(), entry->value().end());
     report_entry({owner, event.key.view(), value, event.version, erased});
@@ -103,6 +111,7 @@ PEERKIT_DECL void event_dispatcher::report_all_entries(node_id const& owner, boo
     if (entries_.empty()) return;
     std::vector<entry_info> copies;
     context_.logic().for_each_entry(owner, [&](wire::entry_view const& entry) {
+        if (!as_erased) replayed_[owner].insert(fingerprint_of(entry));
         byte_view const value = as_erased ? byte_view{} : entry.value();
         copies.push_back({owner, std::string{entry.key()}, {value.begin(), value.end()}, entry.version()});
     });

@@ -44,6 +44,8 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
             return self ? self->refusal_of(status) : http_response{503, "application/json", {}, {}};
         };
         auto made = http_server::listen(executor, config.http);
+        if (!made && made.error() == net_error::no_free_port && config.http.ports == 1)
+            return fail(net_error::port_in_use, config.http.port, "tcp");
         if (!made) return fail(made.error());
         http.emplace(std::move(*made));
         return {};
