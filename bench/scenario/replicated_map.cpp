@@ -158,6 +158,7 @@ public:
     void on_stop() override {}
     void on_durable() override {}
     [[nodiscard]] data::map_status status() const override { return {}; }
+    [[nodiscard]] data::map_overview overview() const override { return {}; }
     [[nodiscard]] std::vector<data::detail::map_problem> problems() const override { return {}; }
     [[nodiscard]] std::function<std::size_t()> backlog(bool) override { return {}; }
 };

@@ -96,8 +96,8 @@ std::string keys_at(api_target const& api) {
     return program_settings::joined(texts_in(node_answer{api, "/keys"}.root(), "keys"), " ", " ");
 }
 
-std::map<std::string, std::string> query_members(api_target const& api, std::string const& topic,
-                                                 std::string const& payload, api_parameters const& filter) {
+std::map<std::string, std::string> collect_responses(api_target const& api, std::string const& topic,
+                                                     std::string const& payload, api_parameters const& filter) {
     std::map<std::string, std::string> responses;
     simdjson::dom::parser parser;
     try {

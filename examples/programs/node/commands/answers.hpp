@@ -79,8 +79,9 @@ std::string keys_at(api_target const& api);
 
 /// Queries members through the node at `api`, and returns the responses by member id. It is empty if the node does not
 /// let this client send queries.
-std::map<std::string, std::string> query_members(api_target const& api, std::string const& topic,
-                                                 std::string const& payload = {}, api_parameters const& filter = {});
+std::map<std::string, std::string> collect_responses(api_target const& api, std::string const& topic,
+                                                     std::string const& payload = {},
+                                                     api_parameters const& filter = {});
 
 /// Counts the members that answer. The node that is asked asks itself as well, and counts apart.
 class tally {

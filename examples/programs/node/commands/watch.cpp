@@ -40,7 +40,7 @@ api_target announced_api(known_member const& member) {
 
 /// Returns `to` with the RTT that `from` has measured. @throws refusal
 known_member as_seen_by(api_target const& api, known_member const& from, known_member to) {
-    auto const responses = query_members(api, round_trip_query, to.id, {{"name", from.name}});
+    auto const responses = collect_responses(api, round_trip_query, to.id, {{"name", from.name}});
     if (auto const found = responses.find(from.id); found != responses.end()) {
         to.round_trip_us = peerkit::detail::parse_decimal(found->second);
         return to;
@@ -107,7 +107,7 @@ int print_round_trips(trip_request const& which) {
 
 int print_keys(api_target const& api) {
     std::vector<known_member> const members = known_members(api);
-    auto responses = query_members(api, keys_query);
+    auto responses = collect_responses(api, keys_query);
     std::vector<std::vector<std::string>> rows{{"NAME", "KEYS"}};
     std::set<std::string> different;
     bool complete = true;
