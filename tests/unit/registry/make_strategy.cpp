@@ -129,8 +129,9 @@ TEST_CASE("credentials go to the named servers and nowhere else, whatever the ot
             life.run_once(*strategy);
             CHECK(life.sent.size() >= 3);
             for (auto const& [at, request] : life.sent) {
-                CAPTURE(request.url);
-                auto const goes_to = [&url = request.url](char const* host) { return url.find(host) != url.npos; };
+                std::string const& url = request.url;
+                CAPTURE(url);
+                auto const goes_to = [&url](char const* host) { return url.find(host) != url.npos; };
                 std::string sent = request.target + request.body;
                 for (auto const& header : request.headers) sent += header.value;
                 bool const is_trusted = goes_to("//10.0.0.1:") || (trusts_local && goes_to("//127.0.0.1:")) ||

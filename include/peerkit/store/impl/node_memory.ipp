@@ -63,7 +63,7 @@ PEERKIT_DECL void add_earlier(stored_state& state, node_memory const& found) {
             state.peers[place->second] = peer;
     }
     if (state.peers.size() <= max_peers) return;
-    std::ranges::stable_partition(state.peers, &stored_peer::is_revoked);
+    std::stable_partition(state.peers.begin(), state.peers.end(), [](auto const& peer) { return peer.is_revoked(); });
     state.peers.resize(max_peers);
 }
 
