@@ -489,7 +489,7 @@ tests:
             exp_annotations:
               summary: >-
                 7 partitions of the map m have no replica within reach. Run `peerkit-node status` to see which nodes
-                to start.
+                to start. If they are gone for good, use accept-loss.
       - alertname: PeerkitMapLostData
         eval_time: 20m
         exp_alerts:
