@@ -35,9 +35,9 @@ def metrics(node):
         return answer.read().decode()
 
 
-def put(node, key, value):
-    """Sets a key of the map "m", and returns the status."""
-    request = urllib.request.Request(f"http://127.0.0.1:{node.api}/maps/m/{key}", value, method="PUT")
+def put(node, key, value, name="m"):
+    """Sets a key of a map, and returns the status."""
+    request = urllib.request.Request(f"http://127.0.0.1:{node.api}/maps/{name}/{key}", value, method="PUT")
     try:
         with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
             return answer.status
@@ -325,17 +325,17 @@ class Alerts(PrometheusCase):
         self.ends("PeerkitMapUnderReplicated")
 
     def test_a_map_that_is_full_misconfigured_or_not_stored_is_named(self):
-        obstacle = self.where / "state2/m.shards-tmp"
+        obstacle = self.where / "state2/own.shards-tmp"
         self.add("--map", "m", "--map-size", "1")
         self.add("--map", "m", "--map-size", "1")
-        self.add("--map", "m=1")
+        self.add("--map", "m=1,own=1")
         nodes = self.start(3)
         self.assertIn("one kind everywhere", self.follow(self.fires("PeerkitMapOptionsDiffer", "map", "m"), nodes[0]))
         self.assertIn(507, [put(nodes[0], f"k{number}", b"v" * 50_000) for number in range(25)])
         self.assertIn("is full", self.follow(self.fires("PeerkitMapFull", "node", "n0"), nodes[0]))
         obstacle.mkdir()  # compaction cannot create this file while it is a folder
-        self.until(lambda: put(nodes[2], "k", b"v" * 50_000) != 200, "the log is due for compaction")
-        self.assertIn("cannot store the map m", self.follow(self.fires("PeerkitMapDiskFails", "node", "n2"), nodes[2]))
+        self.until(lambda: put(nodes[2], "k", b"v" * 50_000, "own") != 200, "the log is due for compaction")
+        self.assertIn("cannot store the map own", self.follow(self.fires("PeerkitMapDiskFails", "node", "n2"), nodes[2]))
         obstacle.rmdir()
         self.ends("PeerkitMapDiskFails")
 
