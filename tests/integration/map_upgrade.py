@@ -177,7 +177,7 @@ class UpgradeFrom04(UpgradeFrom03):
             self.wait_for_maps()
             for other in range(3):
                 self.assertEqual(self.keys("sessions", other), set(KEYS))
-                self.assertNotIn(b"options_differ", self.request("GET", "/health", node=other)[1])
+                self.assertIn(b'options_differ{map="sessions"} 0', self.request("GET", "/metrics", node=other)[1])
 
     def test_one_upgraded_node_keeps_lost_keys_from_reading_as_missing(self):
         for number in range(3):
