@@ -39,8 +39,7 @@ public:
     [[nodiscard]] bool covers(record const& version) const noexcept {
         return sequence_of(version.writer) >= version.sequence;
     }
-    /// Whether the record's writer is unknown, and so many have come after that write that a partition would have
-    /// forgotten it.
+    /// Whether the record's writer has no entry, and enough newer writers exist that its entry may have been pruned.
     [[nodiscard]] PEERKIT_DECL bool has_outlived(record const& version) const noexcept;
     /// An order-independent digest of the entries.
     [[nodiscard]] std::uint64_t sum() const noexcept { return sum_; }
