@@ -115,6 +115,23 @@ class Memory(Case):
                     copy.process.kill()
                     copy.ended()
 
+    def test_saved_peers_belong_to_the_seeds_in_a_peers_file(self):
+        seed = f"127.0.0.1:{self.node('--name', 'seed').listen}"
+        path = self.scratch / "peers.txt"
+        path.write_text(seed)
+        original = self.start("original", "--discover", "file", "--peers-file", path)
+        until(lambda: len(original.states()) == 2, "two meet", original)
+        original.process.send_signal(signal.SIGTERM)
+        original.ended()
+        for number, (recalled, text) in enumerate([(1, seed), (1, f"127.0.0.1:1\n{seed}"), (1, ""), (0, "127.0.0.1:1")]):
+            with self.subTest(text):
+                path.write_text(text)
+                shutil.copytree(self.scratch / "original", self.scratch / f"copy{number}")
+                copy = self.start(f"copy{number}", "--discover", "file", "--peers-file", path)
+                self.assertEqual(copy.health()["memory"]["recalled"], recalled)
+                copy.process.kill()
+                copy.ended()
+
     def test_the_incarnation_never_goes_back_however_often_a_node_is_killed(self):
         last = 0
         for _ in range(5):

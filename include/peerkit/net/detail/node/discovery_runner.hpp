@@ -37,7 +37,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Returns the places where a strategy looks for peers, including the seeds in its environment variables.
+/// Returns the places where a strategy looks for peers, including the seeds in its files and environment variables.
 [[nodiscard]] PEERKIT_DECL store::detail::discovery_scope scope_of(discovery::any_strategy const& strategy);
 
 /// Connects the core, which schedules discovery, to the `discovery_driver` that executes the strategy's effects. At

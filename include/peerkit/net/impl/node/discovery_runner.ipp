@@ -6,24 +6,43 @@
 #include <peerkit/discovery/detail/answers.hpp>
 #include <peerkit/discovery/peers_text.hpp>
 #include <peerkit/net/detail/node/discovery_runner.hpp>
+#include <peerkit/sys/file.hpp>
 
+#include <algorithm>
 #include <cstdlib>
+#include <span>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
+/// Returns the start of a regular file, or nothing. Reading a pipe would take its text away from the strategy.
+[[nodiscard]] inline std::string peek_at_file(std::string const& path) {
+    constexpr std::uint64_t max_bytes = 1U << 20U;
+    sys::file file;
+    sys::file_state state;
+    if (sys::state_of(path, state) != 0 || !state.is_regular() || file.open(path, sys::open_for::reading) != 0)
+        return {};
+    std::string text(static_cast<std::size_t>(std::min(state.size(), max_bytes)), '\0');
+    std::size_t size = 0;
+    text.resize(file.read(std::as_writable_bytes(std::span{text}), size) == 0 ? size : 0);
+    return text;
+}
+
 PEERKIT_DECL store::detail::discovery_scope scope_of(discovery::any_strategy const& strategy) {
-    constexpr std::string_view variable = "environment ";
+    constexpr std::string_view variable = "environment ", file = "file ";
     std::vector<std::string> listed, sources;
+    auto const add_seeds = [&sources](std::string_view text) {
+        auto const parsed = discovery::parse_peers(text);
+        for (std::size_t i = 0; parsed && i < parsed->entries.size(); ++i)
+            sources.push_back("seed " + parsed->entries[i].there.to_string());
+    };
     strategy.append_sources(listed);
     for (std::string& source : listed) {
-        if (!source.starts_with(variable)) {
+        if (source.starts_with(file)) add_seeds(peek_at_file(source.substr(file.size())));
+        if (!source.starts_with(variable))
             sources.push_back(std::move(source));
-        } else if (char const* const seeds = std::getenv(source.substr(variable.size()).c_str())) {
-            auto const parsed = discovery::parse_peers(seeds);
-            for (std::size_t i = 0; parsed && i < parsed->entries.size(); ++i)
-                sources.push_back("seed " + parsed->entries[i].there.to_string());
-        }
+        else if (char const* const seeds = std::getenv(source.substr(variable.size()).c_str()))
+            add_seeds(seeds);
     }
     return store::detail::discovery_scope{sources};
 }
