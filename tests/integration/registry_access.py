@@ -101,6 +101,16 @@ class Addresses(Case):
         for server in (self.registry("--bind", "0.0.0.0"), self.embedded("--registry-bind", "0.0.0.0")):
             self.assertTrue(self.listens_beyond_127_0_0_1(server))
 
+    def test_a_web_page_cannot_read_a_registry_under_its_own_name(self):
+        for server in (self.registry("--public-name", "registry.example"), self.embedded()):
+            for path in ("/api/nodes", "/api/changes?since=0", "/metrics", "/health"):
+                refused = ask(server.port, "GET", path, Host=f"page.example:{server.port}", **BEARER)
+                self.assertEqual((refused.status, refused.json["version"]), (400, 0), path)
+            for host in ("localhost", f"LOCALHOST.:{server.port}", "[::1]:1"):
+                self.assertEqual(ask(server.port, "GET", "/api/nodes", Host=host).status, 200, host)
+        self.assertEqual(self.registry("--public-name", "registry.example").names(Host="registry.example"), [])
+        self.assertEqual(self.registry("--client-token-file", "token").names(Host="page.example", **BEARER), [])
+
     def test_check_reports_the_default_and_refuses_what_it_makes_impossible(self):
         self.assertFindsStep("Registry address", 0, REGISTRY, "--strict")
         self.assertFindsStep("Registry address", 0, NODE, "--open-network", "--serve-registry", "root", "--strict")

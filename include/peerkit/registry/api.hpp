@@ -101,6 +101,7 @@ public:
     [[nodiscard]] api_answer handle(api_request const& request, moment const& at, registry_outbox& out) {
         auto const target = request_target::parse(request.target);
         if (!is_authorised(request)) return answer_stranger(request, target ? target->bare_path() : "", at);
+        if (may_be_rebound(request)) return refuse_foreign_name(at);
         if (!target) return refuse_query({"target", explain("the query", request.target, target.error())}, at);
         auto const route = find_route(target->bare_path());
         if (!route) return refuse_here(error{registry_error::not_found, 0, "path"}, at, "unknown path; " + paths());
@@ -184,6 +185,18 @@ private:
         return refuse_here(error{registry_error::unauthorized, 0, "authorization"}, at,
                            "every request to this registry needs its client token, as Authorization: Bearer TOKEN; "
                            "see upgrade step \"Registry token\"");
+    }
+    /// Whether a request may come from a web page in a browser on this machine. With a token, it does not.
+    [[nodiscard]] bool may_be_rebound(api_request const& request) const {
+        return logic_->accepts({}) && request.source.is_loopback() && request.called.address.is_loopback() &&
+               is_foreign_name(request.header("host"), logic_->options().names) && !logic_->is_token(token_of(request));
+    }
+    [[nodiscard]] api_response refuse_foreign_name(moment const& at) {
+        hides_state_ = true;
+        route_ = api_routes.size();
+        return refuse_here(error{registry_error::wrong_registry, 0, "host"}, at,
+                           "use localhost or an address, or give the registry this host name with --public-name; "
+                           "see upgrade step \"Registry address\"");
     }
     /// A replica names itself and shows the token. A token alone does not make a replica: a proxy may have added it.
     [[nodiscard]] result<caller> caller_of(api_request const& request) const {

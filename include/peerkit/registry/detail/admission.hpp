@@ -94,6 +94,9 @@ private:
     std::vector<std::uint64_t> answered_; ///< one bit each; empty until there is one
 };
 
+/// Returns whether a web page could have pointed `host`, the value of a Host header, at this machine (DNS rebinding).
+[[nodiscard]] PEERKIT_DECL bool is_foreign_name(std::string_view host, std::span<endpoint const> names);
+
 /// Returns whether `text`, the "host:port" that a node has used, is the address `own` or one of `names`.
 [[nodiscard]] PEERKIT_DECL bool is_called(std::string_view text, ip_endpoint const& own,
                                           std::span<endpoint const> names);

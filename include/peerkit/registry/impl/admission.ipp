@@ -33,6 +33,15 @@ PEERKIT_DECL void challenge_book::turn_to(time_point now) noexcept {
     turns_at_ = now < next ? next : saturating_add(now, step);
 }
 
+PEERKIT_DECL bool is_foreign_name(std::string_view host, std::span<endpoint const> names) {
+    auto const named = endpoint::parse(host, default_api_port);
+    if (!named) return !host.empty(); // browsers always send the header
+    std::string const name = detail::folded_domain(named->host_name());
+    return !name.empty() && name != "localhost" && std::none_of(names.begin(), names.end(), [&](endpoint const& own) {
+        return detail::folded_domain(own.host_name()) == name;
+    });
+}
+
 PEERKIT_DECL bool is_called(std::string_view text, ip_endpoint const& own, std::span<endpoint const> names) {
     auto const said = endpoint::parse(text, default_api_port);
     if (!said) return false;
