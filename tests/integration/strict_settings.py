@@ -54,6 +54,8 @@ class StrictSettings(NodeCase):
             ("peerkit-node members --api 127.0.0.1:1 --filter 'zone=a rack=3'", "would be read as values of zone"),
             ("peerkit-node query load '' --api 127.0.0.1:1 --filter ''", "--filter: is empty"),
             ("peerkit-node query load '' --api 127.0.0.1:1 --name ''", "--name: is empty"),
+            (f"PEERKIT_ALLOWLIST=ids {NODE}", "the variable for --allow-file is PEERKIT_ALLOW_FILE"),
+            (f"PEERKIT_STATE_PATH=state {NODE}", "the variable for --state-dir is PEERKIT_STATE_DIR"),
             ("peerkit-node members --api ''", "--api: is empty"),
             ("PEERKIT_API= peerkit-node members", "PEERKIT_API: is empty"),
             ("peerkit-node revoke --successor ''", "--successor: is empty"),

@@ -578,7 +578,13 @@ void reader::look_for_typos(std::vector<std::string> const& environment, std::ve
             if (!s.variable.empty() && (ours || edit_distance(name, s.variable) == 1))
                 names.push_back(s.variable.substr(of_all.size()));
         }
-        std::vector<std::string> const meant = nearest(std::string_view{name}.substr(of_all.size()), names);
+        std::vector<std::string> meant = nearest(std::string_view{name}.substr(of_all.size()), names);
+        // Where ignoring it could do harm, the same first word is enough: PEERKIT_ALLOWLIST for PEERKIT_ALLOW_FILE.
+        for (setting const& s : all_) {
+            if (meant.empty() && ours && s.protects && s.variable.starts_with(prefix_) &&
+                name.starts_with(s.variable.substr(0, s.variable.find('_', prefix_.size()))))
+                meant.push_back(s.name);
+        }
         if (meant.empty()) {
             // A command that soon ends keeps quiet about what resembles nothing.
             if (ours && find("--config") != nullptr)
