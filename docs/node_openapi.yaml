@@ -474,6 +474,12 @@ paths:
       responses:
         "200": { $ref: "#/components/responses/Done" }
         default: { $ref: "#/components/responses/Error" }
+    delete:
+      operationId: cancelDrain
+      summary: Cancel a map's drain
+      responses:
+        "200": { $ref: "#/components/responses/Done" }
+        default: { $ref: "#/components/responses/Error" }
   /forget/{map}/{id}:
     parameters:
       - $ref: "#/components/parameters/mapInPath"
@@ -944,6 +950,7 @@ components:
         trouble: { type: string }
         problems: { type: array, items: { type: string } }
         evictions: { type: integer, format: int64 }
+        draining: { type: boolean }
         stop_risk: { type: string }
         replication: { $ref: "#/components/schemas/Replication" }
     Replication:

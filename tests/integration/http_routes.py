@@ -45,7 +45,8 @@ class Routes(ApiCase):
                        "/topic-stats", "/maps/flags", "/maps/flags/k", "/ttl/flags/k", "/counters/flags/c"):
             self.api("GET", target)
         self.api("POST", "/restore/sessions", self.api("GET", "/backup/flags")[10:])
-        for target in ("/entries/e", "/labels/zone", "/maintenance/job", "/services/job", "/maps/flags/k", "/counters/flags/c"):
+        for target in ("/entries/e", "/labels/zone", "/maintenance/job", "/services/job", "/maps/flags/k", "/counters/flags/c",
+                       "/drain/flags"):
             self.api("DELETE", target)
         for target in (f"/forget/sessions/{'1' * 64}", "/accept-loss/sessions", "/drain/sessions", f"/force-leave/{other}",
                        f"/prune/{other}", "/reload", "/leave"):

@@ -98,6 +98,30 @@ class Operations(OperationsCase):
         self.assertEqual(self.keys("sessions"), set(KEYS))
         self.assertIn("nowhere to drain to", self.call("drain", status=1))
 
+    def test_a_drain_survives_restarts_until_it_is_cancelled(self):
+        self.form(2, "--map", "sessions=1", "--map", "flags", stored=True)
+        self.fill("sessions")
+        self.assertIn("is drained", self.call("drain", node=1))
+        self.restart(1)
+        self.nodes[1].kill()
+        self.nodes[1].start()
+        self.until(lambda: self.is_ready(1), "the killed node is ready")
+        self.assertIn("drain --cancel", self.nodes[1].log.read_text())
+        self.assertEqual([state["draining"] for state in self.maps(1).values()], [True, True])
+        self.assertEqual((self.keys("sessions", 1), self.maps(1)["sessions"]["keys"]), (set(KEYS), 0))
+
+        self.call("drain", "--cancel", node=1)
+        self.until(lambda: self.maps(1)["sessions"]["keys"], "the node has partitions again")
+        self.restart(1)
+        self.assertEqual([state["draining"] for state in self.maps(1).values()], [False, False])
+        self.assertEqual(self.keys("sessions"), set(KEYS))
+
+    def test_a_drain_that_cannot_be_saved_does_not_start(self):
+        self.form(2, "--map", "sessions=1", stored=True)
+        (self.scratch / "state1/sessions.drained/occupied").mkdir(parents=True)
+        self.assertIn("cannot save", self.call("drain", node=1, status=1))
+        self.assertFalse(self.maps(1)["sessions"]["draining"])
+
     def test_drain_refuses_while_a_replicated_map_has_no_other_replica(self):
         self.form(1, "--map", "flags", "--new-cluster")
         self.fill("flags")

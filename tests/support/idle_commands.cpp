@@ -42,7 +42,7 @@ int leave(api_target const&) { return 0; }
 int reload(api_target const&) { return 0; }
 int publish(data_request const&) { return 0; }
 int subscribe(data_request const&) { return 0; }
-int drain(api_target const&) { return 0; }
+int drain(drain_request const&) { return 0; }
 int forget_replica(member_choice const&) { return 0; }
 int accept_loss(data_request const&) { return 0; }
 int back_up_map(backup_request const&) { return 0; }

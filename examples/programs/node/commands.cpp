@@ -321,6 +321,11 @@ void add_erasure(reader& all, data_request& to) {
     add_confirmations(all, to);
 }
 
+void add_drain(reader& all, drain_request& to) {
+    all.yes_no("--cancel", to.cancels, "Undo the drain, so that the node stores its share of the maps again");
+    add_api(all, to.api);
+}
+
 void add_whole_map(reader& all, data_request& to) {
     add_map(all, to);
     add_api(all, to.api);
@@ -462,7 +467,7 @@ command_line all_commands() {
     add(all, {"add", "Data", "Add to a counter in a map"}, add_increment, add_to_counter);
     add(all, {"count", "Data", "Print a counter's value, or 0 if it does not exist"}, add_count, print_count);
     add(all, {"watch", "Data", "Stream changes to a map"}, add_watch, watch_map);
-    add(all, {"drain", "Maps", "Hand off a node's maps, and wait until it is safe to remove"}, add_api, drain);
+    add(all, {"drain", "Maps", "Hand off a node's maps, and wait until it is safe to remove"}, add_drain, drain);
     add(all, {"forget", "Maps", "Stop waiting for a replica that will not return, and re-replicate its keys"},
         add_removal, forget_replica);
     add(all, {"accept-loss", "Maps", "Let a map continue without the keys of absent or damaged replicas"},

@@ -119,6 +119,7 @@ struct map_status {
     bool is_ready = false;
     std::optional<error> disk{}; ///< set if the latest disk write failed
     std::uint64_t evictions = 0; ///< values that this node has evicted since it opened the map
+    bool is_draining = false;    ///< true from the start of a drain until it is cancelled, even once it is complete
 };
 
 /// What an operator needs to know about a map before stopping a node, as that node sees it.

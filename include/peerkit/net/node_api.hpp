@@ -143,6 +143,9 @@ public:
         detail::reject_handler<Handler, node_health&>();
     }
     /// @endcond
+    /// Sets a function that saves an operator's request to start or cancel a map's drain, so that you can call
+    /// `start_drain` after a restart. If it fails, the request gets 503 and changes nothing.
+    PEERKIT_DECL void on_drain(std::function<result<void>(std::string_view map, bool is_draining)> save);
     /// Replaces `api_options::token`. A different token ends all event streams, subscriptions and watches.
     PEERKIT_DECL void set_token(std::string token);
     /// Sends an event of your own to the clients that follow `/events` and may read messages. `json` is an object on

@@ -298,15 +298,23 @@ public:
     }
 
     /// Drains this node: sets its weight to 0 and waits until the new replicas have its partitions. The node remains a
-    /// client until the map is reopened, even if the call fails. The completion signature is `void(result<void>)`.
+    /// client until `cancel_drain` or until the map is reopened, even if the call fails. The completion signature is
+    /// `void(result<void>)`.
     /// @par Errors
-    /// `data_error::not_handed_over` on timeout; `net_error::cancelled`; those of `node_base::check_accepting`
+    /// `data_error::not_handed_over` on timeout or `cancel_drain`; `net_error::cancelled`; those of `node_base::check_accepting`
     template <typename Token = asio::use_awaitable_t<>>
     auto hand_over(duration timeout, Token&& token = {}) {
         auto begin = [state = state_, timeout](completer<void> const& done) { start_handoff(*state, timeout, done); };
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
                                 asio::cancellation_type::terminal);
     }
+    /// Starts a drain without waiting for it, or cancels one, so that the node takes its share of partitions again.
+    /// @par Errors
+    /// those of `node_base::check_accepting`
+    /// @{
+    [[nodiscard]] PEERKIT_DECL result<void> start_drain();
+    [[nodiscard]] PEERKIT_DECL result<void> cancel_drain();
+    /// @}
     /// Announces that this node will stop and return with its directory. `node_base::leave` then hands off nothing, and
     /// the others wait `partition_options::wait_for_return` before re-replicating. `hand_over` overrides it.
     /// @par Errors

@@ -199,6 +199,14 @@ public:
     /// `data_error::not_ready` while it is still looking for replicas or syncing with them; `options_differ`; those of
     /// `node_base::check_accepting`
     [[nodiscard]] PEERKIT_DECL result<void> accept_loss();
+    /// Starts or cancels a drain. Other replicas do not rely on a draining one when they stop. It is safe to remove
+    /// once `overview` reports no `stop_risk`.
+    /// @par Errors
+    /// those of `node_base::check_accepting`
+    /// @{
+    [[nodiscard]] PEERKIT_DECL result<void> start_drain();
+    [[nodiscard]] PEERKIT_DECL result<void> cancel_drain();
+    /// @}
 
     /// Returns the local replica's size, readiness, replication lag and disk error.
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
@@ -239,7 +247,6 @@ private:
                                                 asio::cancellation_type::terminal);
     }
     [[nodiscard]] PEERKIT_DECL detail::map_backup backup_access() const;
-    [[nodiscard]] PEERKIT_DECL result<void> start_drain();
     PEERKIT_DECL static void start_backup(state& self, std::string const& path,
                                           completer<data::backup_summary> const& done);
     PEERKIT_DECL static void start_restore(state& self, std::string const& path,

@@ -90,6 +90,12 @@ public:
     [[nodiscard]] result<void> hand_over(duration timeout) {
         return map_->call([&](partitioned_map& map) { return map.hand_over(timeout); });
     }
+    [[nodiscard]] result<void> start_drain() {
+        return map_->call([](partitioned_map& map) { return map.start_drain(); });
+    }
+    [[nodiscard]] result<void> cancel_drain() {
+        return map_->call([](partitioned_map& map) { return map.cancel_drain(); });
+    }
     [[nodiscard]] result<void> prepare_restart() {
         return map_->call([](partitioned_map& map) { return map.prepare_restart(); });
     }

@@ -107,6 +107,7 @@ func operate(api *node.DefaultAPIService, peerAddress, peerID string) {
 	ok(api.ForgetReplica(ctx, "sessions", strings.Repeat("1", 64)).Execute())
 	ok(api.AcceptLoss(ctx, "sessions").Execute())
 	ok(api.Drain(ctx, "sessions").Execute())
+	ok(api.CancelDrain(ctx, "sessions").Execute())
 	ok(api.ForceLeave(ctx, peerID).Execute())
 	ok(api.Prune(ctx, peerID).Execute())
 	ok(api.Leave(ctx).Execute())

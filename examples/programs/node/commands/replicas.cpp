@@ -86,13 +86,30 @@ void start_drain(api_target const& node) {
     }
 }
 
+int cancel_drain(api_target const& node) {
+    node_answer const health{node, "/health"};
+    for (simdjson::dom::element const& map : health.list("maps")) {
+        if (map["draining"].error() != simdjson::SUCCESS)
+            throw refusal{exit_failed, node.where + " runs a release without --cancel; restart it to end its drain"};
+        change(node, "DELETE", "/drain/" + escaped(text_of(map, "name")), {}, operation_timeout);
+    }
+    put_line("The node at " + node.where + " is not drained.");
+    return exit_ok;
+}
+
 } // namespace
 
-int drain(api_target const& node) {
+int drain(drain_request const& request) {
+    api_target const& node = request.api;
+    if (request.cancels) return cancel_drain(node);
     start_drain(node);
     drain_progress printed;
     for (unsigned idle_polls = 0;; std::this_thread::sleep_for(poll_interval)) {
         node_answer const health{node, "/health"};
+        for (simdjson::dom::element const& map : health.list("maps")) {
+            if (bool is_draining = true; map["draining"].get(is_draining) == simdjson::SUCCESS && !is_draining)
+                throw refusal{exit_failed, "the drain of the map " + text_of(map, "name") + " was cancelled"};
+        }
         drain_progress const left = progress_of(health);
         if (left.partitions.empty() && left.replicas.empty()) {
             for (simdjson::dom::element const& map : health.list("maps")) {

@@ -8,8 +8,13 @@
 
 namespace node_program {
 
+struct drain_request {
+    api_target api{};
+    bool cancels = false;
+};
+
 /// Prints its progress, and returns once the node has nothing left to hand off.
-int drain(api_target const& node);
+int drain(drain_request const& request);
 int forget_replica(member_choice const& which);
 int accept_loss(data_request const& what);
 

@@ -99,8 +99,9 @@ std::string map_text(element const& map) {
     std::uint64_t const lag = number_of(map, "lag");
     if (!field_of<bool>(map, "ready")) return text + " It is syncing.";
     element replication;
-    if (map["replication"].get(replication) == simdjson::SUCCESS && field_of<bool>(replication, "draining"))
-        text += lag == 0 ? " This node is drained." : " This node is draining.";
+    // Release 0.4 reports a drain only under `replication`.
+    if (field_of<bool>(map["replication"].get(replication) == simdjson::SUCCESS ? replication : map, "draining"))
+        text += lag == 0 && text_of(map, "stop_risk").empty() ? " This node is drained." : " This node is draining.";
     if (lag == 0) return text;
     if (text_of(map, "kind") == "replicated") return text + " It is " + count_text(lag, "write") + " behind.";
     return text + " It has " + count_text(lag, "partition") + " to rebalance.";

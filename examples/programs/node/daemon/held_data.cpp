@@ -2,6 +2,8 @@
 // Opens the topics and the maps of the node.
 #include "held_data.hpp"
 
+#include "service_changes.hpp"
+
 #include <node/common/exit_codes.hpp>
 #include <process/system.hpp>
 
@@ -22,10 +24,13 @@ T opened(result<T> outcome, std::string const& what) {
     return std::move(*outcome);
 }
 
+/// The file that exists while a map is drained.
+std::string drain_marker(std::string_view map) { return std::string{map} + ".drained"; }
+
 } // namespace
 
 held_data::held_data(net::node_base& node, run_settings const& settings)
-    : topics_{opened(net::pubsub::open(node), "the topics")}, has_directory_{!settings.state_directory.empty()},
+    : topics_{opened(net::pubsub::open(node), "the topics")}, directory_{settings.state_directory},
       keeps_on_stop_{settings.map_keep_on_stop} {
     data::map_options const options{.max_bytes = std::size_t{settings.map_size} << 20U,
                                     .directory = settings.state_directory,
@@ -49,6 +54,23 @@ void held_data::attach_to(net::node_api& api) {
     api.attach(topics_);
     for (auto& [name, map] : replicated_) api.attach(name, map);
     for (auto& [name, map] : partitioned_) api.attach(name, map);
+    if (directory_.empty()) return;
+    api.on_drain([directory = directory_](std::string_view map, bool is_draining) {
+        return write_service_file(directory, drain_marker(map).c_str(), is_draining ? "\n" : "");
+    });
+}
+
+void held_data::resume_drains(reporter& log) {
+    auto const resume = [&](std::string const& name, auto& map) {
+        if (!read_service_file(directory_, drain_marker(name).c_str())) return;
+        if (auto const started = map.start_drain(); !started)
+            throw refusal{exit_failed, "--map " + name + ": " + started.error().message()};
+        log.log(log_level::warning, "the map " + name +
+                                        " is still drained from this node; to undo that, run `peerkit-node drain "
+                                        "--cancel`; see upgrade step \"Runtime changes\"");
+    };
+    for (auto& [name, map] : replicated_) resume(name, map);
+    for (auto& [name, map] : partitioned_) resume(name, map);
 }
 
 void held_data::before_leaving(reporter& log) {
@@ -68,7 +90,7 @@ bool held_data::report_sole_copies(reporter& log) const {
         has_sole_copies = true;
         log.log(log_level::error, "stopped before handing off " + left_behind + "the map " + name +
                                       ", which may have no other copy" +
-                                      (has_directory_ ? "; start this node again and drain it" : ""));
+                                      (directory_.empty() ? "" : "; start this node again and drain it"));
     };
     for (auto const& [name, map] : replicated_) report(name, map, "");
     for (auto const& [name, map] : partitioned_) {

@@ -23,6 +23,8 @@ public:
     held_data(peerkit::net::node_base& node, run_settings const& settings);
 
     void attach_to(peerkit::net::node_api& api);
+    /// Continues the drains that --state-dir records. Call it as soon as the node has started. @throws refusal
+    void resume_drains(reporter& log);
     /// Applies --map-keep-on-stop.
     void before_leaving(reporter& log);
     /// Names the maps whose data stops with this node although others should have taken it over. Returns true if any.
@@ -30,7 +32,8 @@ public:
 
 private:
     peerkit::net::pubsub topics_;
-    bool has_directory_, keeps_on_stop_;
+    std::string directory_;
+    bool keeps_on_stop_;
     std::map<std::string, peerkit::net::replicated_map> replicated_;
     std::map<std::string, peerkit::net::partitioned_map> partitioned_;
 };

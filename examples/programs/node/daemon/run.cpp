@@ -96,6 +96,7 @@ public:
             bool const of_system = ok.error().domain() == "store" || ok.error().system_code();
             throw refusal{of_system ? exit_failed : exit_bad_usage, "cannot start the node: " + ok.error().message()};
         }
+        data_->resume_drains(reporter_);
         services_->start(node_);
         if (api_) add_service_routes(*api_, node_, *services_);
         manager_.notify("READY=1");

@@ -72,6 +72,9 @@ public:
 
     /// Counts the keys of a backup frame that the map does not have.
     PEERKIT_DECL void count_missing(std::string const& frame, count_handler done);
+    PEERKIT_DECL void start_drain();
+    /// Restores the configured weight, and fails the pending `hand_over` calls.
+    PEERKIT_DECL void cancel_drain();
     /// Drains this node, and waits until the new owners have acknowledged all its partitions.
     PEERKIT_DECL void hand_over(duration timeout, completion done);
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key);
@@ -119,12 +122,11 @@ private:
     /// Publishes `announcement_` at once, and applies it locally.
     PEERKIT_DECL void announce();
     /// Sets this node's weight to 0, so that the others take over its partitions.
-    PEERKIT_DECL void start_draining();
     /// Gives up this node's partitions while its disk fails, provided that the others can form a write quorum.
     PEERKIT_DECL void follow_disk_state();
 
     msg::placement_entry announcement_;
-    std::uint32_t weight_; ///< as configured, or 0 once draining
+    std::uint32_t weight_; ///< as configured
     roster roster_;
     placement placement_{group_, roster_};
     completeness completeness_{group_, store_, roster_, placement_};

@@ -77,6 +77,7 @@ public:
         if (!std::exchange(is_draining_, true)) successors_.forget_successor();
         find_successor();
     }
+    void cancel_drain() noexcept { is_draining_ = false; }
     /// @see map_status::lag
     [[nodiscard]] std::uint64_t lag() const noexcept {
         return store_.find(0)->versions().lag_behind(active_ ? active_->peer_versions() : unmerged_);

@@ -73,7 +73,8 @@ public:
     /// Counts the keys of a backup frame that the replica does not have.
     PEERKIT_DECL void count_missing(std::string const& frame, count_handler const& done) const;
     /// Reports a `stop_risk` until another replica has everything that this one has now.
-    void drain() { repair_.drain(); }
+    void start_drain() { repair_.drain(); }
+    void cancel_drain() noexcept { repair_.cancel_drain(); }
     /// @see net::replicated_map::accept_loss
     [[nodiscard]] result<void> accept_loss() { return repair_.accept_loss(); }
 

@@ -186,8 +186,23 @@ PEERKIT_DECL void partitioned_machine::count_missing(std::string const& frame, c
     }
 }
 
+PEERKIT_DECL void partitioned_machine::start_drain() {
+    is_draining_ = true;
+    bool const was_restarting = std::exchange(announcement_.is_restarting, false);
+    bool const was_standby = std::exchange(announcement_.is_standby, false);
+    if (std::exchange(announcement_.weight, 0) != 0 || was_restarting || was_standby) announce();
+}
+
+PEERKIT_DECL void partitioned_machine::cancel_drain() {
+    if (!std::exchange(is_draining_, false)) return;
+    for (auto& [deadline, done] : std::exchange(handoff_waiters_, {}))
+        done(fail(data_error::not_handed_over, source_.outgoing()));
+    announcement_.weight = weight_;
+    if (weight_ != 0) announce();
+}
+
 PEERKIT_DECL void partitioned_machine::hand_over(duration timeout, completion done) {
-    start_draining();
+    start_drain();
     handoff_waiters_.emplace(saturating_add(node_.now(), timeout), std::move(done));
     node_.wake_at(node_.now());
 }
@@ -269,12 +284,13 @@ PEERKIT_DECL map_status partitioned_machine::status() const {
             .lag = handoff_.incoming() + source_.outgoing(),
             .is_ready = handoff_.knows_sources(),
             .disk = store_.disk_error(),
-            .evictions = store_.evictions()};
+            .evictions = store_.evictions(),
+            .is_draining = is_draining_};
 }
 
 PEERKIT_DECL std::function<std::size_t()> partitioned_machine::backlog(bool is_leaving) {
     if (is_leaving && store_.has_log()) source_.keep_replicas();
-    if (is_leaving && !announcement_.is_restarting) start_draining();
+    if (is_leaving && !announcement_.is_restarting) start_drain();
     is_leaving_ = is_leaving_ || is_leaving;
     return [this, is_leaving, writes = client_.backlog(), increments = totals_.backlog()] {
         // Without a successor, this node stops with its data.
@@ -472,16 +488,8 @@ PEERKIT_DECL void partitioned_machine::announce() {
     refresh_placement();
 }
 
-PEERKIT_DECL void partitioned_machine::start_draining() {
-    is_draining_ = true;
-    weight_ = 0;
-    bool const was_restarting = std::exchange(announcement_.is_restarting, false);
-    bool const was_standby = std::exchange(announcement_.is_standby, false);
-    if (std::exchange(announcement_.weight, 0) != 0 || was_restarting || was_standby) announce();
-}
-
 PEERKIT_DECL void partitioned_machine::follow_disk_state() {
-    if (!store_.disk_error() && announcement_.weight == weight_) return;
+    if (is_draining_ || (!store_.disk_error() && announcement_.weight == weight_)) return;
     bool const is_dispensable = placement_.successors() >= placement_.write_quorum();
     bool const steps_down = store_.disk_error() && is_dispensable;
     std::uint32_t const weight = steps_down ? 0 : weight_;

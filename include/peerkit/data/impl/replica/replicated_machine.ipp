@@ -175,7 +175,8 @@ PEERKIT_DECL map_status replicated_machine::status() const {
             .lag = repair_.lag(),
             .is_ready = repair_.status().is_ready,
             .disk = store_.disk_error(),
-            .evictions = store_.evictions()};
+            .evictions = store_.evictions(),
+            .is_draining = repair_.status().is_draining};
 }
 
 PEERKIT_DECL map_overview replicated_machine::overview() const {

@@ -34,8 +34,7 @@ struct attached_map {
     }
     [[nodiscard]] PEERKIT_DECL bool has_problem(data::data_error code) const;
     [[nodiscard]] PEERKIT_DECL map_backup backup() const;
-    /// Starts draining this node, which is over once the map reports no `stop_risk`.
-    PEERKIT_DECL void start_drain(std::function<void(result<void> const&)> const& done) const;
+    [[nodiscard]] PEERKIT_DECL result<void> set_draining(bool is_draining) const;
     /// Lists keys until they and their values have reached `max_bytes`. `done` may run within this call.
     PEERKIT_DECL void list(std::string_view prefix, data::list_options page, std::size_t max_bytes,
                            list_handler const& done) const;

@@ -44,6 +44,9 @@ public:
     void keep_alive() { streams_.keep_alive(); }
     void stop() noexcept { streams_.clear(); }
 
+    /// @see node_api::on_drain
+    std::function<result<void>(std::string_view, bool)> on_drain;
+
 private:
     /// What follows "/maps/" in a path: the name of a map, and after a slash a key.
     struct place {

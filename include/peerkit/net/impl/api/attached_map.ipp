@@ -23,11 +23,9 @@ PEERKIT_DECL map_backup attached_map::backup() const {
     return replicated ? replicated->backup_access() : partitioned->backup_access();
 }
 
-PEERKIT_DECL void attached_map::start_drain(std::function<void(result<void> const&)> const& done) const {
-    if (replicated) return done(replicated->start_drain());
-    partitioned->hand_over(duration::zero(), [done](result<void> const& outcome) {
-        done(!outcome && outcome.error() == data::data_error::not_handed_over ? result<void>{} : outcome);
-    });
+PEERKIT_DECL result<void> attached_map::set_draining(bool is_draining) const {
+    if (replicated) return is_draining ? replicated->start_drain() : replicated->cancel_drain();
+    return is_draining ? partitioned->start_drain() : partitioned->cancel_drain();
 }
 
 PEERKIT_DECL void attached_map::list(std::string_view prefix, data::list_options page, std::size_t max_bytes,

@@ -75,6 +75,7 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
     routes_.add("GET", "/backup/", member(&data_routes::read_backup_page), api_parameters::own);
     routes_.add("POST", "/restore/", member(&data_routes::restore_frame), api_parameters::own);
     routes_.add("POST", "/drain/", member(&data_routes::drain));
+    routes_.add("DELETE", "/drain/", member(&data_routes::drain));
     routes_.add("POST", "/forget/", member(&data_routes::forget));
     routes_.add("POST", "/accept-loss/", member(&data_routes::accept_loss));
 }
@@ -256,11 +257,14 @@ PEERKIT_DECL void data_routes::restore_frame(api_call const& call, http_responde
 PEERKIT_DECL void data_routes::drain(api_call const& call, http_responder to) const {
     auto const found = find(call, to);
     if (!found) return;
-    if (auto const& shards = found->map.partitioned;
-        shards && !shards->replication().is_draining && shards->overview().successors == 0)
+    if (found->key) return to(api_error(400, "a map's name cannot contain '/'"));
+    bool const starts = call.request.method == "POST";
+    if (starts && found->map.partitioned && !found->map.status().is_draining && found->map.overview().successors == 0)
         return to(api_error(409, "no other node stores the map " + in_quotes(call.below) +
                                      ", so there is nowhere to drain to"));
-    found->map.start_drain(answer_when_done(std::move(to)));
+    if (auto const approved = on_drain ? on_drain(call.below, starts) : result<void>{}; !approved)
+        return to(api_error(503, "cannot save this change: " + approved.error().message()));
+    answer_when_done(std::move(to))(found->map.set_draining(starts));
 }
 
 } // namespace net::detail

@@ -474,6 +474,9 @@ PEERKIT_DECL void node_api::attach(std::string_view name, partitioned_map& map) 
 PEERKIT_DECL void node_api::on_health(std::function<void(node_health&)> complete) {
     state_->complete = std::move(complete);
 }
+PEERKIT_DECL void node_api::on_drain(std::function<result<void>(std::string_view map, bool is_draining)> save) {
+    state_->held.on_drain = std::move(save);
+}
 PEERKIT_DECL void node_api::set_token(std::string token) {
     if (!state_->routes.set_token(std::move(token))) return;
     state_->followers.clear();

@@ -49,7 +49,7 @@ inline void write_maps(json_writer& out, node_health const& health) {
     for (auto const& [name, is_partitioned, now] : health.maps) {
         out.open('{').field("name", name).field("kind", is_partitioned ? "partitioned" : "replicated");
         out.field("keys", now.keys).field("bytes", now.bytes).field("holders", now.holders).field("lag", now.lag);
-        out.field("ready", now.is_ready).field("evictions", now.evictions);
+        out.field("ready", now.is_ready).field("evictions", now.evictions).field("draining", now.is_draining);
         if (now.disk) out.field("trouble", now.disk->message());
         if (health.map_problems.contains(name)) write_texts(out, "problems", health.map_problems.at(name));
         if (health.map_overviews.contains(name)) write_overview(out, health.map_overviews.at(name));

@@ -131,6 +131,20 @@ PEERKIT_DECL std::vector<peerkit::node::trouble> partitioned_map::troubles() con
 
 PEERKIT_DECL data::replication_status partitioned_map::replication() const { return state_->machine->replication(); }
 
+PEERKIT_DECL result<void> partitioned_map::start_drain() {
+    return state_->link->change([this] {
+        state_->machine->start_drain();
+        return result<void>{};
+    });
+}
+
+PEERKIT_DECL result<void> partitioned_map::cancel_drain() {
+    return state_->link->change([this] {
+        state_->machine->cancel_drain();
+        return result<void>{};
+    });
+}
+
 PEERKIT_DECL result<void> partitioned_map::prepare_restart() {
     return state_->link->change([this] { return state_->machine->prepare_restart(); });
 }

@@ -162,7 +162,14 @@ PEERKIT_DECL detail::map_backup replicated_map::backup_access() const { return {
 
 PEERKIT_DECL result<void> replicated_map::start_drain() {
     return state_->link->change([this] {
-        state_->machine->drain();
+        state_->machine->start_drain();
+        return result<void>{};
+    });
+}
+
+PEERKIT_DECL result<void> replicated_map::cancel_drain() {
+    return state_->link->change([this] {
+        state_->machine->cancel_drain();
         return result<void>{};
     });
 }

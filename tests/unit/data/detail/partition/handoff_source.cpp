@@ -5,6 +5,8 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -42,6 +44,37 @@ TEST_CASE("a drained node keeps its copy while the others are fewer than the rep
     c.spawn();
     CHECK(c.eventually([&] { return c.map(1).status().keys == 0; }));
     CHECK(c.map(2).status().keys == 200);
+}
+
+TEST_CASE("drains that are cancelled at any point lose no write, and every node gets its share back") {
+    for (std::uint32_t copies = 1; copies <= 2; ++copies) {
+        partitioned_cluster c{4, {.copies = copies, .confirmations = copies}, {.directory = "maps"}};
+        node_index node = 0;
+        for (auto pause = 1ms; pause < 10s; pause *= 3, node = (node + 1) % 4) {
+            CAPTURE(copies);
+            CAPTURE(pause.count());
+            std::string const value = std::to_string(pause.count());
+            c.fill(node, 200, value);
+            REQUIRE(c.map(node).start_drain());
+            c.run_for(pause);
+            REQUIRE(c.map(node).cancel_drain());
+            REQUIRE(c.count_of((node + 1) % 4, 200, value) == 200);
+        }
+        CHECK(c.copies_at_rest() == std::size_t{200} * copies);
+        for (node_index i = 0; i < 4; ++i) CHECK(c.map(i).status().keys > 20);
+    }
+}
+
+TEST_CASE("cancelling a drain fails the call that waits for it") {
+    partitioned_cluster c{2, {.copies = 1}};
+    c.fill(0, 200, "v");
+    peerkit::result<void> outcome;
+    c.map(1).hand_over(1min, [&](peerkit::result<void> const& handed_over) { outcome = handed_over; });
+    c.run_for(1us);
+    REQUIRE(c.map(1).cancel_drain());
+    c.run_for(10s);
+    REQUIRE_FALSE(outcome);
+    CHECK(outcome.error() == data_error::not_handed_over);
 }
 
 TEST_CASE("leave waits for a slow handoff as long as it makes progress") {

@@ -24,6 +24,16 @@ TEST_CASE("a replica stops being safe to stop when its successor falls behind") 
     CHECK(c.map(0).overview().stop_risk.ends_with("of 200 records"));
 }
 
+TEST_CASE("a draining replica is no successor until its drain is cancelled") {
+    tests::replicated_cluster c{2};
+    c.fill(0, 10);
+    REQUIRE(c.map(1).start_drain());
+    c.run_for(10s);
+    CHECK(c.map(0).overview().has_sole_copy);
+    REQUIRE(c.map(1).cancel_drain());
+    CHECK(c.eventually([&] { return c.map(0).overview().stop_risk.empty(); }));
+}
+
 TEST_CASE("a replica stays safe to stop under a steady write load") {
     tests::replicated_cluster c{3};
     c.net().set_profile(peerkit::sim::link_profile::intercontinental);
