@@ -92,7 +92,8 @@ class Maps:
             if INSIDE not in os.environ or not os.access(link.DEVICE, os.R_OK | os.W_OK):
                 self.skipTest(f"this needs a network namespace and {link.DEVICE}")
             self.addCleanup(link.Link(rtt_seconds=0.1).close)
-            self.start_at(0, link.LOCAL, link.REMOTE, "--store", "memory", "--map", self.flag)
+            self.start_at(0, link.LOCAL, link.REMOTE, "--store", "memory", "--new-cluster", "--map", self.flag)
+            self.nodes[0].command.remove("--new-cluster")
             keys = self.fill(20_000, b"v" * 100)
             for number in (1, 2):
                 self.start_at(number, link.LOCAL, link.REMOTE, "--store", "memory", "--map", self.flag)
