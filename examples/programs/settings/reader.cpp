@@ -558,6 +558,17 @@ void reader::take_environment(std::function<char const*(char const*)> const& loo
     }
 }
 
+std::vector<std::string> reader::related_variables(std::string const& name) const {
+    std::vector<std::string> related;
+    for (setting const& s : all_) {
+        if (!s.protects || s.is_given() || !s.variable.starts_with(prefix_)) continue;
+        bool const starts_alike = name.starts_with(s.variable.substr(0, s.variable.find('_', prefix_.size())));
+        if (starts_alike || (name.ends_with("_TOKEN") && s.variable.ends_with("_TOKEN_FILE")))
+            related.push_back(s.variable);
+    }
+    return related;
+}
+
 void reader::look_for_typos(std::vector<std::string> const& environment, std::vector<std::string> const& known) {
     for (std::string const& variable : environment) {
         std::size_t const equals = std::min(variable.find('='), variable.size());
@@ -578,12 +589,11 @@ void reader::look_for_typos(std::vector<std::string> const& environment, std::ve
             if (!s.variable.empty() && (ours || edit_distance(name, s.variable) == 1))
                 names.push_back(s.variable.substr(of_all.size()));
         }
-        std::vector<std::string> meant = nearest(std::string_view{name}.substr(of_all.size()), names);
-        // Where ignoring it could do harm, the same first word is enough: PEERKIT_ALLOWLIST for PEERKIT_ALLOW_FILE.
-        for (setting const& s : all_) {
-            if (meant.empty() && ours && s.protects && s.variable.starts_with(prefix_) &&
-                name.starts_with(s.variable.substr(0, s.variable.find('_', prefix_.size()))))
-                meant.push_back(s.name);
+        std::vector<std::string> const meant = nearest(std::string_view{name}.substr(of_all.size()), names);
+        if (auto const related = related_variables(name); ours && meant.empty() && !related.empty()) {
+            mistakes.push_back("the variable " + name + " is unknown; did you mean " + joined(related, ", ", " or ") +
+                               "?");
+            continue;
         }
         if (meant.empty()) {
             // A command that soon ends keeps quiet about what resembles nothing.

@@ -218,6 +218,9 @@ private:
     void take(setting& s, std::string_view text, std::string const& where, bool in_file = false);
     void take_empty_flag(setting& s);
     void take_line(line const& one, std::string const& path, std::vector<setting const*> const& elsewhere);
+    /// The variables of the missing settings that `protect`, if they start with the same word as `name`, or if both
+    /// name a token.
+    [[nodiscard]] std::vector<std::string> related_variables(std::string const& name) const;
     [[nodiscard]] std::string explain_line(line const& one) const;
 
     std::vector<setting> all_;

@@ -22,6 +22,7 @@
 #include <array>
 #include <cerrno>
 #include <cstddef>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <set>
@@ -241,6 +242,9 @@ void check_hosted_registry(run_settings& s, reader const& given) {
     }
     if (!r.bind) r.bind = ip_address::v4(127, 0, 0, 1);
     r.client_token = embedded_registry_token(s, given);
+    if (r.client_token.empty() && std::getenv("PEERKIT_REGISTRY_CLIENT_TOKEN_FILE") != nullptr)
+        program_settings::refuse_mistake("PEERKIT_REGISTRY_CLIENT_TOKEN_FILE protects only peerkit-registry; for "
+                                         "--serve-registry, use PEERKIT_REGISTRY_TOKEN_FILE");
     if (r.token_file.empty()) return;
     std::string const of_secret = given.where("--registry-root-token-file");
     r.token = program_settings::read_secret(r.token_file, of_secret);
