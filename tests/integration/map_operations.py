@@ -116,6 +116,13 @@ class Operations(OperationsCase):
         self.assertEqual([state["draining"] for state in self.maps(1).values()], [False, False])
         self.assertEqual(self.keys("sessions"), set(KEYS))
 
+    def test_a_drained_node_that_outlives_its_successor_fails_to_stop_cleanly(self):
+        self.form(2, "--map", "flags", stored=True)
+        self.assertIn("is drained", self.call("drain", node=1))
+        self.assertEqual(self.stop(0), 0)
+        self.assertEqual(self.request("PUT", "/maps/flags/late", b"v", node=1)[0], 200)
+        self.assertEqual(self.stop(1), 5)
+
     def test_a_drain_that_cannot_be_saved_does_not_start(self):
         self.form(2, "--map", "sessions=1", stored=True)
         (self.scratch / "state1/sessions.drained/occupied").mkdir(parents=True)

@@ -301,7 +301,8 @@ public:
     /// client until `cancel_drain` or until the map is reopened, even if the call fails. The completion signature is
     /// `void(result<void>)`.
     /// @par Errors
-    /// `data_error::not_handed_over` on timeout or `cancel_drain`; `net_error::cancelled`; those of `node_base::check_accepting`
+    /// `data_error::not_handed_over` on timeout or `cancel_drain`; `net_error::cancelled`; those of
+    /// `node_base::check_accepting`
     template <typename Token = asio::use_awaitable_t<>>
     auto hand_over(duration timeout, Token&& token = {}) {
         auto begin = [state = state_, timeout](completer<void> const& done) { start_handoff(*state, timeout, done); };

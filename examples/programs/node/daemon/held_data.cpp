@@ -74,6 +74,11 @@ void held_data::resume_drains(reporter& log) {
 }
 
 void held_data::before_leaving(reporter& log) {
+    auto const note = [this](std::string const& name, auto const& map) {
+        if (map.status().is_draining) drained_.insert(name);
+    };
+    for (auto const& [name, map] : replicated_) note(name, map);
+    for (auto const& [name, map] : partitioned_) note(name, map);
     if (!keeps_on_stop_) return;
     for (auto& [name, map] : partitioned_) {
         if (auto const prepared = map.prepare_restart(); !prepared)
@@ -86,7 +91,8 @@ bool held_data::report_sole_copies(reporter& log) const {
     bool has_sole_copies = false;
     auto const report = [&](std::string const& name, auto const& map, std::string const& left_behind) {
         data::map_overview const now = map.overview();
-        if (!now.has_sole_copy || now.successors == 0) return;
+        // The last node keeps its data in its files, but those of a drained node are about to be thrown away.
+        if (!now.has_sole_copy || (now.successors == 0 && !drained_.contains(name))) return;
         has_sole_copies = true;
         log.log(log_level::error, "stopped before handing off " + left_behind + "the map " + name +
                                       ", which may have no other copy" +

@@ -13,6 +13,7 @@
 #include <peerkit/net/replicated_map.hpp>
 
 #include <map>
+#include <set>
 #include <string>
 
 namespace node_program {
@@ -25,7 +26,7 @@ public:
     void attach_to(peerkit::net::node_api& api);
     /// Continues the drains that --state-dir records. Call it as soon as the node has started. @throws refusal
     void resume_drains(reporter& log);
-    /// Applies --map-keep-on-stop.
+    /// Notes which maps are drained, and applies --map-keep-on-stop.
     void before_leaving(reporter& log);
     /// Names the maps whose data stops with this node although others should have taken it over. Returns true if any.
     [[nodiscard]] bool report_sole_copies(reporter& log) const;
@@ -34,6 +35,7 @@ private:
     peerkit::net::pubsub topics_;
     std::string directory_;
     bool keeps_on_stop_;
+    std::set<std::string> drained_; ///< the maps that an operator had drained when the node began to leave
     std::map<std::string, peerkit::net::replicated_map> replicated_;
     std::map<std::string, peerkit::net::partitioned_map> partitioned_;
 };

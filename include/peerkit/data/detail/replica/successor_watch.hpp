@@ -59,6 +59,7 @@ public:
             checkpoint_ = std::exchange(next_checkpoint_, local_.versions());
             advance_at_ = node_.now() + checkpoint_interval;
         }
+        draining_.erase(peer);
         if (sync.is_peer_draining()) draining_.insert(peer);
         if (sync.peer_record_count() > best_record_count_) {
             best_record_count_ = sync.peer_record_count();

@@ -30,7 +30,12 @@ PEERKIT_DECL void replicated_machine::begin() {
     presence_.on_change = [this](std::string_view key) {
         if (on_change) on_change(key, false);
     };
-    sync_server_.status = [this] { return repair_.status(); };
+    sync_server_.status = [this] {
+        msg::sync_status status = repair_.status();
+        // What this replica cannot store would end with its process, so a peer that stops must not rely on it.
+        status.is_draining = status.is_draining || store_.disk_error();
+        return status;
+    };
     repair_.on_synced = [this](bool has_succeeded) { on_synced(has_succeeded); };
     repair_.on_ephemeral_dropped = [this](record const& version) {
         // Peers collected this value while we were unreachable. They cover it, so only a new write can restore it. That
@@ -193,7 +198,7 @@ PEERKIT_DECL map_overview replicated_machine::overview() const {
         now.stop_risk = "no other replica has caught up yet";
         now.stop_risk += best < own
                              ? "; the best has " + std::to_string(best) + " of " + std::to_string(own) + " records"
-                             : ", or the others are draining";
+                             : ", or the others are draining or cannot write to disk";
     }
     return now;
 }

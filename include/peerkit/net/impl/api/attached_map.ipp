@@ -8,6 +8,7 @@
 #include <peerkit/net/detail/api/api_router.hpp>
 #include <peerkit/net/detail/api/attached_map.hpp>
 #include <peerkit/net/detail/services/map_backup.hpp>
+#include <peerkit/store/error.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -48,6 +49,9 @@ PEERKIT_DECL http_response data_refusal(error const& why) {
     if (why == not_confirmed)
         return api_error(503, "this node has applied the write, but too few replicas acknowledged it in time (" +
                                   std::to_string(why.position()) + " did)");
+    if (why.domain() == "store")
+        return api_error(why == store::store_error::full ? 507 : 503,
+                         "this node has applied the write, but cannot store it: " + why.message());
     if (why == map_full || why == disk_behind) return api_error(507, why.message());
     if (why == replica_is_present || why == needs_upgrade || why == not_key_owner) return api_error(409, why.message());
     bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large ||

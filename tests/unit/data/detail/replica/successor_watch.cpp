@@ -34,6 +34,19 @@ TEST_CASE("a draining replica is no successor until its drain is cancelled") {
     CHECK(c.eventually([&] { return c.map(0).overview().stop_risk.empty(); }));
 }
 
+TEST_CASE("a replica whose disk is full is no successor until it has stored everything") {
+    tests::replicated_cluster c{2, {.directory = "maps"}};
+    c.disk_of(1).fill();
+    c.fill(0, 10);
+    REQUIRE(c.map(0).start_drain());
+    c.run_for(10s);
+    CHECK(c.map(1).status().keys == 10);
+    CHECK(c.map(0).overview().has_sole_copy);
+    c.disk_of(1).capacity = peerkit::sim::disk::unlimited;
+    CHECK(c.eventually([&] { return c.map(0).overview().stop_risk.empty(); }));
+    CHECK_FALSE(c.map(1).status().disk);
+}
+
 TEST_CASE("a replica stays safe to stop under a steady write load") {
     tests::replicated_cluster c{3};
     c.net().set_profile(peerkit::sim::link_profile::intercontinental);
