@@ -75,7 +75,7 @@ std::string read_nodes(std::uint16_t port) {
     to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     std::string got;
     if (::connect(fd, reinterpret_cast<sockaddr*>(&to), sizeof to) == 0) {
-        constexpr std::string_view request = "GET /api/nodes HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+        constexpr std::string_view request = "GET /api/nodes HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
         (void)::send(fd, request.data(), request.size(), MSG_NOSIGNAL);
         char block[65536];
         for (ssize_t size = 0; (size = ::recv(fd, block, sizeof block, 0)) > 0;) {

@@ -162,7 +162,7 @@ class Protocol(Case):
         one = self.registry("--limit-loopback")
         self.registered(1, one)
         version = one.state()[0][1]
-        request = f"GET /api/nodes?wait=50&version={version} HTTP/1.1\r\nHost: x\r\n\r\n".encode()
+        request = f"GET /api/nodes?wait=50&version={version} HTTP/1.1\r\nHost: localhost\r\n\r\n".encode()
         polls = [socket.create_connection(("127.0.0.1", one.port)) for _ in range(200)]
         try:
             for poll in polls:
@@ -300,11 +300,11 @@ class Abuse(Case):
     def test_what_is_not_http_is_refused_with_codes_too(self):
         cases = [
             (b"nonsense\r\n\r\n", 400),
-            (b"POST /api/register HTTP/1.1\r\nHost: x\r\nContent-Length: 70000\r\n\r\n", 413),
-            (b"POST /api/register HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nno size\r\n", 400),
-            (b"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n", 400),
-            (b"GET / HTTP/1.1\r\nHost: x\r\nA: " + b"a" * 30000 + b"\r\n\r\n", 431),
-            (b"POST /api/register HTTP/1.1\r\nHost: x\r\nContent-Length: 500\r\n\r\n{}", 408),
+            (b"POST /api/register HTTP/1.1\r\nHost: localhost\r\nContent-Length: 70000\r\n\r\n", 413),
+            (b"POST /api/register HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nno size\r\n", 400),
+            (b"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n", 400),
+            (b"GET / HTTP/1.1\r\nHost: localhost\r\nA: " + b"a" * 30000 + b"\r\n\r\n", 431),
+            (b"POST /api/register HTTP/1.1\r\nHost: localhost\r\nContent-Length: 500\r\n\r\n{}", 408),
         ]
         for sent, status in cases:
             with self.subTest(str(sent[:60])):
@@ -332,7 +332,7 @@ class Abuse(Case):
             self.addCleanup(one.close)
         time.sleep(0.3)  # then they are known to be slow
         dripping, silent = slow[:150], slow[150:]
-        request = io.BytesIO(b"POST /api/register HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n" + b"{" * 60000)
+        request = io.BytesIO(b"POST /api/register HTTP/1.1\r\nHost: localhost\r\nContent-Length: 60000\r\n\r\n" + b"{" * 60000)
         answered_meanwhile = 0
 
         def drip_and_ask():
@@ -357,7 +357,7 @@ class Abuse(Case):
         one = Registry("--bind", there)
         self.addCleanup(one.close)
         body = json.dumps(self.node(1).body(f"{there}:{one.port}", "00" * 16)).encode()
-        request = b"POST /api/register HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n" % len(body) + body
+        request = b"POST /api/register HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n" % len(body) + body
         wanted, counts = 100_000, {}
         begin = time.monotonic()
         while (done := sum(counts.values())) < wanted:

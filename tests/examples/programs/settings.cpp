@@ -159,6 +159,7 @@ std::vector<row> const of_node{
     {"--missing-status", kind::number, "3", "2"},
     {"--ephemeral", kind::yes_no, "yes", "maybe"},
     {"--counter", kind::yes_no, "yes", "maybe"},
+    {"--cancel", kind::yes_no, "yes", "maybe"},
     {"--null", kind::yes_no, "yes", "maybe"},
     {"--snapshot", kind::yes_no, "yes", "maybe"},
     {"--stdin", kind::yes_no, "no", "maybe"},

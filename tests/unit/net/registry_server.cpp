@@ -57,7 +57,8 @@ struct plain_client {
                                       asio::redirect_error(asio::use_awaitable, ec));
         std::string text =
             (what.method == discovery::http_method::get ? "GET " : "POST ") + what.target +
-            " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: " + std::to_string(what.body.size()) + "\r\n";
+            " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + std::to_string(what.body.size()) +
+            "\r\n";
         for (auto const& header : what.headers) text += header.name + ": " + header.value + "\r\n";
         text += "\r\n" + what.body;
         if (!ec) co_await asio::async_write(socket, asio::buffer(text), asio::redirect_error(asio::use_awaitable, ec));

@@ -47,7 +47,7 @@ TEST_CASE("a registry serves beside its host, which need not run a loop, and end
     std::optional<net::registry_thread> one{std::move(*made)};
     int const fd = connect_to(one->local());
     REQUIRE(fd >= 0);
-    write_text(fd, "GET /health HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+    write_text(fd, "GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     std::string got;
     char c = 0;
     while (::read(fd, &c, 1) == 1) got.push_back(c);
@@ -56,7 +56,7 @@ TEST_CASE("a registry serves beside its host, which need not run a loop, and end
 
     int const waiting = connect_to(one->local());
     REQUIRE(waiting >= 0);
-    write_text(waiting, "GET /api/nodes?wait=50&version=0 HTTP/1.1\r\nHost: x\r\n\r\n");
+    write_text(waiting, "GET /api/nodes?wait=50&version=0 HTTP/1.1\r\nHost: localhost\r\n\r\n");
     auto const there = one->local();
     one.reset();
     CHECK(::read(waiting, &c, 1) <= 0);
