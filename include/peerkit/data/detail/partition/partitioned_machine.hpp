@@ -72,6 +72,7 @@ public:
 
     /// Counts the keys of a backup frame that the map does not have.
     PEERKIT_DECL void count_missing(std::string const& frame, count_handler done);
+    /// Sets this node's weight to 0, so that the others take over its partitions.
     PEERKIT_DECL void start_drain();
     /// Restores the configured weight, and fails the pending `hand_over` calls.
     PEERKIT_DECL void cancel_drain();
@@ -121,7 +122,6 @@ private:
     PEERKIT_DECL bool update_announcement();
     /// Publishes `announcement_` at once, and applies it locally.
     PEERKIT_DECL void announce();
-    /// Sets this node's weight to 0, so that the others take over its partitions.
     /// Gives up this node's partitions while its disk fails, provided that the others can form a write quorum.
     PEERKIT_DECL void follow_disk_state();
 
