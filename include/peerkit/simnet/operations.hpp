@@ -43,7 +43,8 @@ struct cluster_setup {
     bool default_options = true;            ///< the application should leave its options at their defaults
 
     /// Sets the cluster's links and seeds, and returns the options for `cluster::deploy`. With `stored_identities`,
-    /// they set `identity_file` and `store` before `options.configure` runs.
+    /// they set `identity_file` and `store` before `options.configure` runs. They also set `new_cluster` when a
+    /// machine starts after all the others have been retired.
     [[nodiscard]] PEERKIT_DECL app_options apply(cluster& target, app_options options = {}) const;
     [[nodiscard]] friend bool operator==(cluster_setup const&, cluster_setup const&) noexcept = default;
 };

@@ -11,6 +11,7 @@
 #include <peerkit/store/store.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <deque>
 #include <memory>
 #include <span>
@@ -151,13 +152,18 @@ PEERKIT_DECL std::vector<operation_record> operations_plan::run(cluster& target,
 PEERKIT_DECL app_options cluster_setup::apply(cluster& target, app_options options) const {
     target.net().set_profile(links);
     if (single_seed) target.set_seeds({0});
-    if (stored_identities) {
-        options.configure = [configure = std::move(options.configure)](net::node_config& config, node_index machine) {
+    options.configure = [&target, stores_identity = stored_identities,
+                         configure = std::move(options.configure)](net::node_config& config, node_index machine) {
+        if (stores_identity) {
             config.identity_file = "state/identity.key";
             config.store = detail::file_store_marker{};
-            if (configure) configure(config, machine);
-        };
-    }
+        }
+        // The last machine's seeds will never respond, and its operator knows that.
+        std::size_t retired = 0;
+        for (node_index other = 0; other < target.size(); ++other) retired += target.retired(other) ? 1U : 0U;
+        if (retired != 0 && retired + 1 == target.size()) config.new_cluster = true;
+        if (configure) configure(config, machine);
+    };
     return options;
 }
 
