@@ -105,7 +105,7 @@ private:
     obstacle obstacle_ = obstacle::none;
     std::shared_ptr<anti_entropy_client> active_;
     node_id peer_;
-    successor_watch successors_{group_.node(), *store_.find(0)};
+    successor_watch successors_{group_, *store_.find(0)};
     time_point search_began_{};
     std::set<node_id> unmerged_peers_;
     std::deque<node_id> queue_;

@@ -5,11 +5,13 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/data/detail/replica/anti_entropy_client.hpp>
 #include <peerkit/data/detail/replica/replica.hpp>
 #include <peerkit/data/detail/replica/version_vector.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/data/replica_messages.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -23,10 +25,11 @@ namespace data::detail {
 
 /// A *successor* is a live, ready peer that is not draining and covered the local version vector at the latest sync.
 /// Under a steady write load every peer lags a little, so it is compared with a checkpoint that is a few seconds old,
-/// except when this node is about to stop.
+/// except when this node is about to stop. If this node's copy ends with it, the peer must also have stored its own.
 class successor_watch {
 public:
-    successor_watch(host& node, replica const& local) noexcept : node_{node}, local_{local} {}
+    successor_watch(group& participants, replica const& local) noexcept
+        : group_{participants}, node_{participants.node()}, local_{local} {}
 
     [[nodiscard]] bool has_successor() const noexcept { return successor_ && !required_; }
     [[nodiscard]] bool is_required() const noexcept { return required_.has_value(); }
@@ -36,7 +39,9 @@ public:
     [[nodiscard]] std::uint64_t best_record_count() const noexcept { return best_record_count_; }
 
     /// There is no successor until a peer covers all that the local replica has now.
-    void require_everything() {
+    /// @param is_draining the peer's copy must also be durable
+    void require_everything(bool is_draining) {
+        needs_durable_ = is_draining;
         if (!successor_ || successor_versions_.lag_behind(local_.versions()) != 0) required_ = local_.versions();
     }
     /// The successor may have started to drain since the latest sync.
@@ -67,9 +72,10 @@ public:
         }
         if (sync.is_peer_ready() && !sync.is_peer_draining() &&
             sync.peer_versions().lag_behind(required_ ? *required_ : checkpoint_) == 0) {
-            successor_ = peer;
-            successor_versions_ = sync.peer_versions();
-            required_.reset();
+            if (required_ && needs_durable_ && !sync.peer_versions().entries().empty())
+                accept_once_durable(peer, sync.peer_versions());
+            else
+                accept(peer, sync.peer_versions());
             return std::nullopt;
         }
         if (peer == successor_) successor_.reset();
@@ -77,16 +83,40 @@ public:
     }
 
 private:
-    static constexpr duration checkpoint_interval = std::chrono::seconds{1};
+    static constexpr duration checkpoint_interval = std::chrono::seconds{1}, ack_timeout = std::chrono::seconds{4};
 
+    void accept(node_id const& peer, version_vector const& versions) {
+        successor_ = peer;
+        successor_versions_ = versions;
+        required_.reset();
+    }
+    /// A peer acknowledges a write only once its whole log so far is durable, so any write will do.
+    void accept_once_durable(node_id const& peer, version_vector const& versions) {
+        if (!confirming_.insert(peer).second) return;
+        auto const [writer, sequence] = *versions.entries().rbegin();
+        msg::ack_writes_request const request{writer, sequence};
+        std::uint64_t const token = group_.members().at(peer).token;
+        group_.send(peer, token, request, ack_timeout, [this, peer, token, request, versions](auto const& body) {
+            confirming_.erase(peer);
+            auto const response = group::parse<msg::ack_writes_response>(body);
+            group::participant const* const current = group_.find(peer);
+            bool const is_eligible =
+                current != nullptr && current->is_alive() && current->token == token && !draining_.contains(peer);
+            if (!response || response->sequence != request.sequence || !is_eligible) return;
+            if (required_ && versions.lag_behind(*required_) == 0) accept(peer, versions);
+        });
+    }
+
+    group& group_;
     host& node_;
     replica const& local_;
     std::optional<node_id> successor_;
-    std::set<node_id> draining_;
+    std::set<node_id> draining_, confirming_;
     version_vector successor_versions_, checkpoint_, next_checkpoint_;
     std::optional<version_vector> required_;
     time_point advance_at_ = time_point::min();
     std::uint64_t best_record_count_ = 0;
+    bool needs_durable_ = false;
 };
 
 } // namespace data::detail

@@ -131,7 +131,7 @@ PEERKIT_DECL repair_schedule::obstacle repair_schedule::find_obstacle(bool has_a
 }
 
 PEERKIT_DECL void repair_schedule::find_successor() {
-    successors_.require_everything();
+    successors_.require_everything(is_draining_);
     if (successors_.has_successor()) return;
     active_.reset(); // it has already seen its peer's version vector
     search_began_ = not_before_ = next_periodic_ = group_.node().now();

@@ -77,3 +77,15 @@ TEST_CASE("leave waits for a successor to load what other nodes wrote") {
     REQUIRE(c.eventually([&] { return !c.up(0); }));
     CHECK(c.map(2).status().keys == 300);
 }
+
+TEST_CASE("a drain waits until its successor's disk has stored everything") {
+    tests::replicated_cluster c{2, {.directory = "maps"}};
+    c.disk_of(1).latency = 30s;
+    c.fill(0, 10);
+    REQUIRE(c.map(0).start_drain());
+    c.run_for(20s);
+    CHECK(c.map(1).status().keys == 10);
+    CHECK(c.map(0).overview().has_sole_copy);
+    c.disk_of(1).latency = 2ms;
+    CHECK(c.eventually([&] { return c.map(0).overview().stop_risk.empty(); }));
+}
