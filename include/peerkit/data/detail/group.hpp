@@ -10,6 +10,7 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/map_inquiry.hpp>
 #include <peerkit/data/detail/request_router.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
@@ -86,9 +87,9 @@ public:
         return found == members_.end() ? nullptr : &found->second;
     }
     /// Whether the node joined long enough ago that the other participants' entries have probably arrived. A node
-    /// that has settled alone becomes unsettled when it joins after all, or learns that it cannot.
-    [[nodiscard]] bool is_settled() const { return settled_at_ <= node_.now(); }
-    [[nodiscard]] time_point settled_at() const noexcept { return settled_at_; }
+    /// that has settled alone becomes unsettled when it joins after all, or learns that it cannot. A blank node that
+    /// expects a cluster must also have found a participant, or have completed a `map_inquiry`.
+    [[nodiscard]] bool is_settled() const { return settled_at_ <= node_.now() && !is_inquiring_; }
     void set_lone_start(lone_start rule) noexcept { lone_start_ = rule; }
     /// Draws a new token, so that the peers treat this participant as reopened.
     PEERKIT_DECL void renew_token();
@@ -168,6 +169,7 @@ private:
 
     [[nodiscard]] PEERKIT_DECL bool allows(node_id const& member) const;
     [[nodiscard]] PEERKIT_DECL std::optional<request> on_forward(request const& incoming);
+    [[nodiscard]] bool has_announced() const { return !members_.at(node_.id()).parts.empty(); }
     [[nodiscard]] std::string entry_prefix() const { return node_.topic() + '/'; }
     [[nodiscard]] PEERKIT_DECL std::optional<participant> read_participant(node_id const& member) const;
     /// Returns true if the participant changed.
@@ -180,11 +182,12 @@ private:
     std::uint64_t token_;
     std::map<node_id, participant> members_;
     std::optional<request_router> router_;
+    map_inquiry inquiry_{node_, [this](node_id const& member) { return allows(member); }};
     std::set<std::size_t> dirty_parts_; ///< announced but not yet gossiped
     time_point next_put_ = time_point::min();
     time_point settled_at_ = never;
     lone_start lone_start_ = lone_start::after_discovery;
-    bool has_joined_ = false, has_logged_put_failure_ = false;
+    bool has_joined_ = false, is_inquiring_ = false, has_logged_put_failure_ = false;
 };
 
 } // namespace data::detail

@@ -80,6 +80,8 @@ public:
     [[nodiscard]] virtual bool has_failed_to_join() const { return false; }
     /// Whether the node has been told where to look for a cluster, and not that the cluster is new.
     [[nodiscard]] virtual bool expects_cluster() const { return false; }
+    /// The other members that are alive and not suspected.
+    [[nodiscard]] virtual std::vector<node_id> live_peers() const { return {}; }
     /// How many of the configured or stored peers are not members.
     [[nodiscard]] virtual std::size_t missing_peers() const { return 0; }
     /// How often the node has started a new session because it may have been reverted to a snapshot.

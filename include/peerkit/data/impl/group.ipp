@@ -86,12 +86,16 @@ PEERKIT_DECL void group::update_settled() {
     time_point const now = node_.now();
     if (!has_joined_) {
         std::size_t size = lone_start_ == lone_start::always && node_.has_failed_to_join() ? 1 : node_.cluster_size();
-        if (size == 1 && settled_at_ == never && lone_start_ == lone_start::without_seeds && node_.expects_cluster())
-            size = 0;
+        bool const needs_peer =
+            size != 0 && settled_at_ == never && lone_start_ == lone_start::without_seeds && node_.expects_cluster();
+        if (size == 1 && needs_peer) size = 0;
         has_joined_ = size > 1;
+        is_inquiring_ = has_joined_ && needs_peer;
         settled_at_ = size == 0 ? never : has_joined_ ? now + settle_time : std::min(settled_at_, now);
     }
-    if (now < settled_at_) node_.wake_at(settled_at_ == never ? now + put_interval : settled_at_);
+    if (now < settled_at_) return node_.wake_at(settled_at_ == never ? now + put_interval : settled_at_);
+    is_inquiring_ = is_inquiring_ && members_.size() == 1 && !inquiry_.has_found_no_map();
+    if (is_inquiring_) inquiry_.on_tick();
 }
 
 PEERKIT_DECL void group::renew_token() {
@@ -134,6 +138,8 @@ PEERKIT_DECL std::optional<group::request> group::accept(node_id const& from, go
         reject(id, data_error::not_allowed);
     else if (!envelope)
         reject(id, data_error::malformed);
+    else if (map_inquiry::is_inquiry(*envelope) && lone_start_ == lone_start::without_seeds && !has_announced())
+        respond(id, msg::empty_response{}); // or two blank nodes would wait for each other
     else if (envelope->token != token_)
         reject(id, data_error::other_run);
     else if (router_ && envelope->kind == request_kind::ping)

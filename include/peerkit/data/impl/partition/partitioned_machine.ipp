@@ -425,7 +425,7 @@ PEERKIT_DECL void partitioned_machine::refresh_placement() {
     bool const was_refuted = std::exchange(was_refuted_, false) || has_new_record;
     if (was_refuted) completeness_.on_refuted();
     // A node that was alone has joined, and has yet to learn who else has the map.
-    bool const is_unsettled = now < group_.settled_at();
+    bool const is_unsettled = !group_.is_settled();
     bool may_be_stale =
         idle > pause_threshold || was_reverted || was_refuted || is_unsettled != handoff_.is_suspended();
     handoff_.set_suspended(is_unsettled);

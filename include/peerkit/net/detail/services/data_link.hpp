@@ -117,6 +117,7 @@ public:
     [[nodiscard]] PEERKIT_DECL std::size_t cluster_size() const override;
     [[nodiscard]] PEERKIT_DECL bool has_failed_to_join() const override;
     [[nodiscard]] PEERKIT_DECL bool expects_cluster() const override;
+    [[nodiscard]] PEERKIT_DECL std::vector<node_id> live_peers() const override;
     [[nodiscard]] PEERKIT_DECL std::size_t missing_peers() const override;
     [[nodiscard]] PEERKIT_DECL std::uint64_t renewals() const override;
     [[nodiscard]] PEERKIT_DECL std::uint64_t incarnation() const override;

@@ -47,7 +47,9 @@ PEERKIT_DECL void message_handlers::call_handler(gossip::incoming const& message
         static_topics && (*static_topics)(context_.share<handler_host>(*this), message))
         return;
     auto found = by_topic_.find(message.topic());
-    if (found == by_topic_.end() || !found->second) found = by_topic_.find(std::string_view{});
+    // Maps rely on a refusal from a node that has not opened them.
+    if ((found == by_topic_.end() || !found->second) && !message.topic().starts_with("peerkit/"))
+        found = by_topic_.find(std::string_view{});
     if (found == by_topic_.end() || !found->second) return decline(message.what);
     auto const handler = found->second; // a copy, because the handler may replace itself
     (*handler)(context_.share<handler_host>(*this), message);

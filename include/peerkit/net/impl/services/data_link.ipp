@@ -139,6 +139,10 @@ PEERKIT_DECL bool data_link::has_failed_to_join() const {
 
 PEERKIT_DECL bool data_link::expects_cluster() const { return node_ && node_->expects_cluster(); }
 
+PEERKIT_DECL std::vector<node_id> data_link::live_peers() const {
+    return node_ ? node_->ids({.others = true, .unsuspected = true}) : std::vector<node_id>{};
+}
+
 PEERKIT_DECL std::size_t data_link::missing_peers() const {
     if (!node_) return 0;
     std::vector<ip_endpoint> accounted_for;

@@ -241,3 +241,31 @@ TEST_CASE("a map does not open beside the file of the other kind") {
         CHECK(c.keys(0) == key_count);
     });
 }
+
+TEST_CASE("a blank node never creates a map whose only replica is starting, however briefly that runs") {
+    for (auto lifetime = 1ms; lifetime < 3s; lifetime = lifetime * 3 / 2 + 1ms) {
+        CAPTURE(lifetime.count());
+        for_both_kinds([lifetime](mixed_cluster& c) {
+            c.net().set_profile(peerkit::sim::link_profile::regional);
+            c.power_off(0);
+            node_index const blank = c.start();
+            c.set_seeds({0, blank});
+            c.restart(0);
+            c.after(lifetime, [&c] { c.power_off(0); });
+            for (auto const end = c.elapsed() + 10s; c.elapsed() < end; c.run_for(1ms))
+                REQUIRE(c.keys(blank).value_or(key_count) == key_count);
+            c.reboot(0);
+            CHECK(c.keys(blank) == key_count);
+        });
+    }
+}
+
+TEST_CASE("a blank node creates a map that its peers have not opened, without troubling their fallback handlers") {
+    for (map_kind const kind : {map_kind::replicated, map_kind::partitioned}) {
+        mixed_cluster c{map_kind::none};
+        c.start();
+        REQUIRE(c[0].on_message("", [](peerkit::gossip::incoming const& message) { FAIL(message.topic()); }));
+        c.kind = kind;
+        CHECK(c.keys(c.start()) == 0);
+    }
+}
