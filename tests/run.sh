@@ -54,16 +54,9 @@ list_groups() {
 
 # jobs_named <name>: prints the jobs for which a name stands.
 jobs_named() {
-    case $mode:$1 in
-        *:tests/*.cpp | *:tests/*.py) [ -f "$1" ] && echo "$1" ;;
-        *:mutations) echo mutations-1 mutations-2 mutations-3 ;;
-        # The names of earlier releases.
-        quick:gcc) echo quick programs released ;;
-        full:gcc) echo quick programs released packages servers consul porcupine model headers without-cmake sweep benchmarks ;;
-        full:asan) echo asan asan-simulations asan-programs ;;
-        quick:clang) echo sanitizers ;;
-        full:clang) echo sanitizers clang-programs ;;
-        *:tsan) echo threads ;;
+    case $1 in
+        tests/*.cpp | tests/*.py) [ -f "$1" ] && echo "$1" ;;
+        mutations) echo mutations-1 mutations-2 mutations-3 ;;
         *) if declare -F "group_${1//-/_}" >/dev/null; then "group_${1//-/_}"; else grep -x -F -e "$1" <<<"$all_jobs"; fi ;;
     esac
 }

@@ -22,8 +22,8 @@ import tree  # noqa: E402
 
 
 def header_entry(header: str, entries: "list[dict[str, str]]") -> "dict[str, str]":
-    """A command for this header alone. It borrows the flags of the umbrella test, which has every dependency."""
-    model = next(entry for entry in entries if entry["file"].endswith("/tests/unit/peerkit.cpp"))
+    """A command for this header alone. It borrows the flags of the node's test, whose program has every dependency."""
+    model = next(entry for entry in entries if entry["file"].endswith("/tests/unit/net/node.cpp"))
     path = str(ROOT / "include" / header)
     compiler = model["command"].rpartition(" -c ")[0]
     return {**model, "file": path, "command": f"{compiler} -c -include {shlex.quote(path)} -x c++ /dev/null"}

@@ -90,8 +90,8 @@ class Results(unittest.TestCase):
                 self.assertIn("no printer", self.printed)
                 self.assertEqual(self.run_job(body, ci="true"), (1, "0 passed, 1 failed, 0 skipped"))
 
-    def test_a_job_runs_once_under_its_two_names(self):
-        self.assertEqual(self.run_job("false", "--full", "tsan", "threads"), (0, "1 passed, 0 failed, 0 skipped"))
+    def test_a_job_that_is_named_twice_runs_once(self):
+        self.assertEqual(self.run_job("false", "threads", "threads"), (0, "1 passed, 0 failed, 0 skipped"))
 
     def test_an_unknown_name_is_refused_before_any_job_runs(self):
         for name in ("quack", "tests/unit/missing.cpp"):
@@ -106,8 +106,8 @@ class Headers(unittest.TestCase):
             root = pathlib.Path(name).resolve()
             for folder in ("tests/run", "tests/lint"):
                 shutil.copytree(ROOT / folder, root / folder)
-            source, header = root / "tests/unit/peerkit.cpp", root / "include/peerkit/a.hpp"
-            source.parent.mkdir()
+            source, header = root / "tests/unit/net/node.cpp", root / "include/peerkit/a.hpp"
+            source.parent.mkdir(parents=True)
             header.parent.mkdir(parents=True)
             source.write_text("#include <cstddef>\n#include <peerkit/a.hpp>\n")
             entry = {"directory": name, "file": str(source), "command": f"c++ -I include -o test.o -c {source}"}
