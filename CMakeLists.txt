@@ -125,7 +125,7 @@ endforeach()
 if(PEERKIT_INSTALL)
     configure_package_config_file(cmake/peerkitConfig.cmake.in peerkitConfig.cmake
         INSTALL_DESTINATION "${PEERKIT_INSTALL_CMAKEDIR}" PATH_VARS CMAKE_INSTALL_INCLUDEDIR)
-    write_basic_package_version_file(peerkitConfigVersion.cmake # programs for 0.1 work with every later 0.x
+    write_basic_package_version_file(peerkitConfigVersion.cmake # a project that asks for 0.4 accepts a later 0.x
         COMPATIBILITY SameMajorVersion ARCH_INDEPENDENT)
     install(FILES
             "${PROJECT_BINARY_DIR}/peerkitConfig.cmake"

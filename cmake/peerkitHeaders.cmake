@@ -19,9 +19,9 @@ function(peerkit_assign_headers component)
     set(peerkit_unassigned_headers ${peerkit_unassigned_headers} PARENT_SCOPE)
 endfunction()
 
-# The umbrella, and what needs several of the components below.
+# What needs several of the components below.
 peerkit_assign_headers(peerkit
-    discovery.hpp peerkit.hpp registry_server.hpp src.hpp
+    discovery.hpp registry_server.hpp src.hpp
     net/detail/registry/* net/registry_server.hpp net/registry_thread.hpp)
 
 # Applications in the simulator.

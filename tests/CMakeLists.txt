@@ -169,9 +169,6 @@ foreach(layer IN LISTS layers ITEMS concepts trust)
 endforeach()
 file(GLOB sources_concepts CONFIGURE_DEPENDS concepts/*.cpp)
 file(GLOB sources_trust CONFIGURE_DEPENDS trust/*.cpp)
-file(GLOB of_entry_headers CONFIGURE_DEPENDS unit/*.cpp)
-list(APPEND sources_net ${of_entry_headers})
-set(labels_unit ${labels_net})
 list(FILTER sources_sys EXCLUDE REGEX "/unit/sys/windows/") # see platforms/
 set(labels_sim simulations)
 
@@ -190,8 +187,8 @@ endfunction()
 
 add_unit_tests(net LAYERS net sys concepts COMPONENTS ${net_components} BATCHES
     "^unit/net/(.*(thread|map|pubsub|subscription\\.|key_owners|health|service|dns_server|api|registry)|node_(json|metrics|page))"
-    "^unit/(net/(detail/node/|node|key_change|entry_watch|event_)|[^/]*$)"
-    "^concepts/|^unit/net/(message|async_|recorded_node|coroutine_strategy|discovery_driver)")
+    "^concepts/|^unit/net/(message|async_|node/recorded_node|coroutine_strategy|discovery_driver)"
+    "^unit/net/(detail/node/|node|key_change|entry_watch|event_)")
 add_unit_tests(data LAYERS data simnet COMPONENTS ${pure_components} simnet)
 add_unit_tests(discovery LAYERS discovery COMPONENTS ${pure_components})
 add_unit_tests(registry LAYERS registry COMPONENTS ${pure_components})

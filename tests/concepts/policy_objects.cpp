@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
+#include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/net/impl/node.hpp>
 #include <peerkit/net/node_thread.hpp>
-#include <peerkit/net/recorded_node.hpp>
 #include <peerkit/sim/replay.hpp>
 #include <support/counting_policies.hpp>
 #include <unit/net/nodes.hpp>
@@ -95,9 +95,9 @@ TEST_CASE("a node that was given policy objects can be recorded and replayed") {
     tests::policy_calls calls;
     net::node_config config = at_site("a");
     config.recorder = &recorder;
-    auto recorded = net::or_throw(
-        net::recorded<composed_node>::create(loop.get_executor(), std::move(config), tests::counting_detector{calls},
-                                             tests::same_site{"a", calls}, tests::counting_anti_entropy{calls}));
+    auto recorded =
+        net::or_throw(composed_node::create(loop.get_executor(), std::move(config), tests::counting_detector{calls},
+                                            tests::same_site{"a", calls}, tests::counting_anti_entropy{calls}));
     auto peer = net_test::make(loop.get_executor(), at_site("a", {recorded.local()}));
     REQUIRE(recorded.start());
     REQUIRE(peer.start());

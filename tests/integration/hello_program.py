@@ -26,8 +26,8 @@ def check_refusal(key_file: str, port: str, reason: str) -> None:
     check(reason in refused.stderr, f"'{key_file}' with port '{port}' is refused without '{reason}': {refused.stderr}")
 
 
-def check_run(key_argument: str) -> None:
-    with subprocess.Popen([HELLO, key_argument, "0", ""], stdout=subprocess.PIPE, text=True) as node:
+def check_run(key_file: str) -> None:
+    with subprocess.Popen([HELLO, key_file, "0", ""], stdout=subprocess.PIPE, text=True) as node:
         assert node.stdout is not None
         try:
             check(any(line.startswith("listening") for line in node.stdout), "the node ended before it listened")
@@ -47,7 +47,6 @@ def main() -> None:
             check_refusal(key_file.name, port, "from 1 to 65535")
         check_refusal(key_file.name + ".missing", "0", "key file")
         check_run(key_file.name)
-    check_run(KEY)  # earlier releases took the key itself
 
 
 if __name__ == "__main__":

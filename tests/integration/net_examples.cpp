@@ -143,13 +143,12 @@ bool find_leave_die_and_return(char const* name, Command command) {
 }
 
 /// Two chat: what one says the other hears, and each member answers who it is.
-/// Bob passes the key itself, as scripts for earlier releases do.
-bool talks(std::string const& chat, std::string const& key_file, std::string const& key) {
+bool talks(std::string const& chat, std::string const& key_file) {
     std::printf("chat\n");
     std::string const here = free_port(), there = free_port();
     keyboard of_ann, of_bob;
     program ann{of_ann.attached_to({chat, key_file, here, "", "ann"})};
-    program bob{of_bob.attached_to({chat, key, there, "127.0.0.1:" + here, "bob"})};
+    program bob{of_bob.attached_to({chat, key_file, there, "127.0.0.1:" + here, "bob"})};
     if (!bob.says("came: ann") || !ann.says("came: bob")) return false;
     if (!of_bob.type("good morning\n") || !ann.says("bob: good morning")) return false;
     if (!of_ann.type("/who\n") || !ann.says("bob: I am bob, ann")) return false;
@@ -158,8 +157,7 @@ bool talks(std::string const& chat, std::string const& key_file, std::string con
 }
 
 /// Two share their settings: one sets and erases, the other is told, and a third that comes later is told what is left.
-/// Eve passes the key itself, as scripts for earlier releases do.
-bool shares(std::string const& settings, std::string const& key_file, std::string const& key) {
+bool shares(std::string const& settings, std::string const& key_file) {
     std::printf("shared_settings\n");
     std::string const here = free_port(), there = free_port(), later = free_port();
     keyboard of_ann, of_bob, of_eve;
@@ -169,7 +167,7 @@ bool shares(std::string const& settings, std::string const& key_file, std::strin
     if (!of_ann.type("size=7\n") || !bob.says("ann: size = 7")) return false;
     if (!of_ann.type("size\n") || !bob.says("ann: size is gone")) return false;
     if (!of_ann.type("no such key\n") || !ann.says("no such key: ")) return false;
-    program eve{of_eve.attached_to({settings, key, later, "127.0.0.1:" + here, "eve"})};
+    program eve{of_eve.attached_to({settings, key_file, later, "127.0.0.1:" + here, "eve"})};
     if (!eve.says("ann: color = red")) return false;
     for (keyboard* input : {&of_ann, &of_bob, &of_eve}) input->close();
     return bob.ended_well() && ann.ended_well() && eve.ended_well();
@@ -198,5 +196,5 @@ int main() {
         return std::vector<std::string>{hello, key_file, port, peer.empty() ? peer : "127.0.0.1:" + peer};
     });
     if (!plain || !friendly) return 1;
-    return talks(examples + "/chat", key_file, key) && shares(examples + "/shared_settings", key_file, key) ? 0 : 1;
+    return talks(examples + "/chat", key_file) && shares(examples + "/shared_settings", key_file) ? 0 : 1;
 }

@@ -67,7 +67,7 @@ RULES = {
     "discovery neither membership nor gossip; sys is for crypto, store and net",
     "subject": "a file of net/ uses only the subjects below its own, and only the node uses the node's private files",
     "unknown-layer": "every header lies in one of the folders " + ", ".join(LAYERS),
-    "umbrella": "entry headers such as peerkit.hpp are for applications and never included by our own headers",
+    "umbrella": "entry headers such as node.hpp are for applications and never included by our own headers",
     "third-party": "Asio only in sys, net and simnet (its parts, never <asio.hpp>), libsodium only in crypto, simdjson only in "
     "discovery, registry and store",
     "own-include": "our own headers are included as <peerkit/layer/name.hpp>",

@@ -40,7 +40,7 @@ LISTS = {
     "crypto": ["peerkit/crypto/s.hpp"],
     "json": ["peerkit/discovery/j.hpp"],
     "net": ["peerkit/net/n.hpp"],
-    "peerkit": ["peerkit/peerkit.hpp"],
+    "peerkit": ["peerkit/registry_server.hpp"],
 }
 CONFIG = """#define PEERKIT_VERSION_MAJOR 0
 #define PEERKIT_VERSION_MINOR 1
@@ -73,8 +73,8 @@ GOOD = {
     "include/peerkit/net/n.hpp": header(
         "peerkit/net/n.hpp", "#include <peerkit/crypto/s.hpp>\n#include <asio/ip/udp.hpp>\n#include <thread>"
     ),
-    "include/peerkit/peerkit.hpp": header(
-        "peerkit/peerkit.hpp", "#include <peerkit/discovery/j.hpp>\n#include <peerkit/net/n.hpp>"
+    "include/peerkit/registry_server.hpp": header(
+        "peerkit/registry_server.hpp", "#include <peerkit/discovery/j.hpp>\n#include <peerkit/net/n.hpp>"
     ),
     "cmake/peerkitHeaders.cmake": lists(**LISTS),
     "cmake/peerkitDependencies.cmake": TABLE,
@@ -218,7 +218,7 @@ BAD = {
             },
         ],
         "unknown-layer": [with_header("core", "peerkit/misc/m.hpp"), with_header("core", "peerkit/loose.hpp")],
-        "umbrella": [core("#include <peerkit/peerkit.hpp>"), core("#include <peerkit/node.hpp>")],
+        "umbrella": [core("#include <peerkit/registry_server.hpp>"), core("#include <peerkit/node.hpp>")],
         "third-party": [
             core("#include <asio/buffer.hpp>"),
             core("#include <sodium.h>"),

@@ -32,7 +32,6 @@ ENTRY_HEADERS = {
     "http_api.hpp": "api",
     "testing.hpp": "simnet",
     "registry_server.hpp": "peerkit",
-    "peerkit.hpp": "peerkit",
 }
 # What was released is kept as it was: neither its programs nor its state follow the rules of today.
 RELEASED = ("tests", "released")

@@ -434,9 +434,9 @@ def case_unknown_component(world):
 
 
 def case_wrong_version(world):
-    """Versions from 0.1 up to this one are accepted; a later one is refused, and named."""
+    """Versions from 0.4 up to this one are accepted; a later one is refused, and named."""
     major, minor, patch = (int(part) for part in world.version.split("."))
-    accepted = ["0.1", "0.1.0", "0.2", "0.2.0", f"{major}.{minor}", world.version]
+    accepted = ["0.4", "0.4.0", f"{major}.{minor}", world.version]
     refused = [f"{major}.{minor}.{patch + 1}", f"{major}.{minor + 1}", f"{major + 1}.0"]
     for version in accepted:
         world.consume("accepted", version=version, components="core")

@@ -74,7 +74,7 @@ struct sent_frame {
 /// Everything of an engine a stranger must not be able to change, in one number.
 template <typename Machine>
 [[nodiscard]] std::uint64_t state_digest(Machine const& m) {
-    peerkit::crypto::word_hash hash{1};
+    peerkit::word_hash hash{1};
     auto const number = [&](std::uint64_t value) {
         std::array<std::byte, 8> raw{};
         peerkit::store_big(raw.data(), value);

@@ -247,15 +247,6 @@ template <auto const& Rows>
             [](std::uint16_t value) noexcept { return row_of<Rows>(value).position; }, &category_of<E>};
 }
 
-/// The functions of the domain of `E`, as static members of `domain_of<E>`.
-template <typename E>
-struct domain_functions {
-    static constexpr std::string_view sentence(std::uint16_t value) noexcept {
-        return domain_of<E>::get().sentence(value);
-    }
-    static constexpr error_detail detail(std::uint16_t value) noexcept { return domain_of<E>::get().detail(value); }
-};
-
 } // namespace detail
 
 /// Errors of parsers and of functions that check values. The position is an offset in the input unless said otherwise.
@@ -277,7 +268,7 @@ enum class core_error : std::uint16_t {
 };
 
 template <>
-struct domain_of<core_error> : detail::domain_functions<core_error> {
+struct domain_of<core_error> {
     using enum core_error;
     using enum error_detail;
     static constexpr detail::error_row<core_error> rows[]{

@@ -37,7 +37,7 @@ enum class crypto_error : std::uint16_t {
 } // namespace crypto
 
 template <>
-struct domain_of<crypto::crypto_error> : detail::domain_functions<crypto::crypto_error> {
+struct domain_of<crypto::crypto_error> {
     using enum crypto::crypto_error;
     using enum error_detail;
     static constexpr detail::error_row<crypto::crypto_error, error_detail::unspecified> rows[]{

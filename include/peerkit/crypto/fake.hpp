@@ -18,8 +18,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace crypto {
 
-using peerkit::word_hash;
-
 /// An identity for simulations, made from a number. Models `Signing`. Anyone can forge its signatures.
 ///
 /// @par Example

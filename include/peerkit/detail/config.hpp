@@ -9,10 +9,10 @@
 #define PEERKIT_VERSION_MINOR 4
 #define PEERKIT_VERSION_PATCH 0
 
-/// Every declaration lives in this inline namespace. It is named after the oldest version whose programs still compile,
-/// because they may declare peerkit's classes in it. A program with two copies of peerkit gives one another name.
+/// Every declaration lives in this inline namespace. It is named after the last release that removed names, so objects
+/// compiled against an older one do not link with it. A program with two copies of peerkit gives one another name.
 #ifndef PEERKIT_NAMESPACE
-#    define PEERKIT_NAMESPACE v0_1
+#    define PEERKIT_NAMESPACE v0_5
 #endif
 #define PEERKIT_BEGIN_NAMESPACE \
     PEERKIT_BEGIN_QUIET         \

@@ -75,7 +75,7 @@ enum class discovery_error : std::uint16_t {
 
 /// Connects `discovery_error` to `error`.
 template <>
-struct domain_of<discovery::discovery_error> : detail::domain_functions<discovery::discovery_error> {
+struct domain_of<discovery::discovery_error> {
     using enum discovery::discovery_error;
     using enum error_detail;
     static constexpr detail::error_row<discovery::discovery_error> rows[]{

@@ -46,7 +46,7 @@ enum class contact_error : std::uint16_t {
 } // namespace gossip
 
 template <>
-struct domain_of<gossip::contact_error> : detail::domain_functions<gossip::contact_error> {
+struct domain_of<gossip::contact_error> {
     using enum gossip::contact_error;
     using enum error_detail;
     static constexpr detail::error_row<gossip::contact_error, error_detail::unspecified> rows[]{

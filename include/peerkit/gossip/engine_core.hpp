@@ -42,14 +42,10 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <tuple> // released programs may rely on it
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
-
-/// The result of `engine_core::rival`.
-using rival = detail::identity_conflict;
 
 /// The part of `engine` that does not depend on its policies: a sans-I/O implementation of SWIM membership, with
 /// messaging on top. Programs create an `engine` or a `node::node_logic`, and call these functions on it.
@@ -404,7 +400,7 @@ public:
     /// Names the two nodes at an address that two machines share.
     [[nodiscard]] PEERKIT_DECL std::string nodes_at(ip_endpoint const& where) const;
     /// Returns what is known of another node that uses the identity of this one.
-    [[nodiscard]] gossip::rival const& rival() const noexcept { return own_record_.conflict(); }
+    [[nodiscard]] detail::identity_conflict const& rival() const noexcept { return own_record_.conflict(); }
     /// Returns the MSS to set before connecting a stream, or 0 for the system's default. Small segments get through an
     /// MTU black hole.
     [[nodiscard]] std::uint16_t max_segment_size(stream_id stream) const noexcept {

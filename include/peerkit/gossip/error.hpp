@@ -88,7 +88,7 @@ struct refusal_row {
 } // namespace gossip
 
 template <>
-struct domain_of<gossip::gossip_error> : detail::domain_functions<gossip::gossip_error> {
+struct domain_of<gossip::gossip_error> {
     using enum gossip::gossip_error;
     using enum error_detail;
     static constexpr gossip::detail::refusal_row rows[]{

@@ -186,6 +186,8 @@ struct event {
     [[nodiscard]] std::span<short_id const> accuser_list() const noexcept { return {accusers.data(), accuser_count}; }
 };
 
+namespace detail {
+
 /// How long a member was in the state that it has left, and which members accused it. The engine copies this into the
 /// event.
 struct evidence {
@@ -200,6 +202,7 @@ struct evidence {
     }
 };
 
+} // namespace detail
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

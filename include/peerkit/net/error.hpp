@@ -72,7 +72,7 @@ enum class net_error : std::uint16_t {
 } // namespace net
 
 template <>
-struct domain_of<net::net_error> : detail::domain_functions<net::net_error> {
+struct domain_of<net::net_error> {
     using enum net::net_error;
     using enum error_detail;
     static constexpr detail::error_row<net::net_error> rows[]{

@@ -172,6 +172,8 @@ using backlog_source = std::function<backlog_count(bool leaves)>;
 /// Returns the current problems of a class; see `node_base::add_troubles`.
 using trouble_source = std::function<std::vector<peerkit::node::trouble>()>;
 
+namespace detail {
+
 /// What a message handler can ask of the node that calls it. Nodes implement it; tests can do so as well.
 class handler_host {
 public:
@@ -204,7 +206,6 @@ using message_handler = std::function<void(std::shared_ptr<handler_host> const&,
 /// Handlers of several topics. Returns false if none of them has the topic of the message.
 using topics_handler = std::function<bool(std::shared_ptr<handler_host> const&, gossip::incoming const&)>;
 
-namespace detail {
 /// Passes on what a handler returns.
 struct handler_reply {
     handler_host& on;
@@ -268,14 +269,7 @@ void contain(handler_host& on, gossip::incoming const& m, Call&& call) {
     }
 }
 
-} // namespace detail
-
 /// Converts a handler to the form in which a node stores it.
-/// @par Example
-/// @code
-/// auto const echo = net::handler_of([](gossip::incoming const& m) { return std::string{m.text()}; });
-/// auto const call = [&](std::shared_ptr<net::handler_host> const& host, gossip::incoming const& m) { echo(host, m); };
-/// @endcode
 template <typename Handler>
     requires gossip::MessageHandler<Handler> || MessageCoroutine<Handler>
 [[nodiscard]] message_handler handler_of(Handler from) {
@@ -285,7 +279,7 @@ template <typename Handler>
             detail::contain(*on, m, [&](auto const& reply) { gossip::call_handler(*shared, m, reply); });
         } else {
             on->handler_deferred(m.what);
-            on->spawn(detail::run_handler(on, shared, message::copy_of(m), detail::access_ticket{*on}));
+            on->spawn(detail::run_handler(on, shared, message::copy_of(m), access_ticket{*on}));
         }
     };
 }
@@ -300,6 +294,7 @@ template <typename... On>
     };
 }
 
+} // namespace detail
 } // namespace net
 PEERKIT_END_NAMESPACE
 

@@ -6,7 +6,6 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/strategy.hpp>
@@ -20,9 +19,6 @@
 #include <peerkit/net/node_config.hpp>
 #include <peerkit/sys/descriptor.hpp>
 #include <peerkit/wire/user_message.hpp>
-
-#include <asio/bind_cancellation_slot.hpp> // released programs may rely on both
-#include <asio/co_spawn.hpp>
 
 #include <chrono>
 #include <concepts>
@@ -126,8 +122,7 @@ public:
     /// @par Errors
     /// those of `Node::create` and `node_base::start`; `net_error::no_thread`
     template <typename... Arguments>
-        requires((!std::convertible_to<Arguments, network_id> && ...) &&
-                 (sizeof...(Arguments) != 1 || (detail::NotPlainHandler<Arguments, Node&> && ...)))
+        requires(sizeof...(Arguments) != 1 || (detail::NotPlainHandler<Arguments, Node&> && ...))
     [[nodiscard]] static result<basic_node_thread> start(node_config config, Arguments... arguments) {
         if constexpr (detail::ends_with_set_up<Node, Arguments...>())
             return launch_split(config, std::tie(arguments...), std::make_index_sequence<sizeof...(Arguments) - 1>{});
@@ -138,17 +133,7 @@ public:
     [[nodiscard]] static result<basic_node_thread> start(node_config config, std::function<void(Node&)> set_up) {
         return launch(config, std::move(set_up));
     }
-    /// Starts a node from `seats`; see the matching overload of `basic_node::create`.
-    template <typename SetUp = std::nullptr_t>
-    [[nodiscard]] static result<basic_node_thread> start(node_config config, network_id network,
-                                                         typename Node::seats seats, SetUp set_up = {}) {
-        return launch(config, std::move(set_up), network, seats);
-    }
     /// @cond
-    template <std::same_as<typename Node::policies::announcements> Announcements> // for `{}` as the last argument
-    [[nodiscard]] static result<basic_node_thread> start(node_config config, Announcements handler, std::nullptr_t) {
-        return launch(config, nullptr, handler);
-    }
     template <typename = void>
     static result<basic_node_thread> start(detail::unmoved_config) {
         return reject_unmoved_config();
@@ -376,7 +361,9 @@ private:
                       }) {
             detail::reject_handler<Handler, message>();
         } else if constexpr (gossip::check_message_handler<Handler>()) {
-            call([&](node_base& n) { n.set_handler(topic, runner_->defer_to_poll(handler_of(std::move(handler)))); });
+            call([&](node_base& n) {
+                n.set_handler(topic, runner_->defer_to_poll(detail::handler_of(std::move(handler))));
+            });
         }
     }
 

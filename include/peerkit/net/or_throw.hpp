@@ -35,25 +35,16 @@ private:
 };
 
 /// Returns the value of a result, or throws a `failure` with its error.
-///
-/// If an application has its own `or_throw`, unqualified calls choose that one: the unused parameter pack makes this
-/// template the least specialized candidate.
 /// @par Example
 /// @code
 /// auto made = net::or_throw(net::node::create(loop.get_executor(), std::move(config)));
 /// net::or_throw(made.start());
 /// @endcode
-template <typename Result, typename... None>
-    requires(std::derived_from<Result, result<typename Result::value_type>> && sizeof...(None) == 0)
-typename Result::value_type or_throw(Result outcome, None...) {
+template <typename Result>
+    requires std::derived_from<Result, result<typename Result::value_type>>
+typename Result::value_type or_throw(Result outcome) {
     if (!outcome) throw failure{outcome.error()};
     if constexpr (!std::is_void_v<typename Result::value_type>) return std::move(*outcome);
-}
-
-/// The same with an explicit value type, as in `or_throw<int>`.
-template <typename T>
-T or_throw(std::type_identity_t<result<T>> outcome) {
-    return net::or_throw(std::move(outcome));
 }
 
 } // namespace net

@@ -7,7 +7,6 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/engine.hpp>
-#include <peerkit/node/logic_for.hpp>
 #include <peerkit/node/node_core.hpp>
 
 #include <utility>

@@ -10,6 +10,7 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/core/request_target.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/registry/detail/api_format.hpp>
 #include <peerkit/registry/error.hpp>

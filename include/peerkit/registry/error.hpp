@@ -71,7 +71,7 @@ struct error_row {
 } // namespace registry
 
 template <>
-struct domain_of<registry::registry_error> : detail::domain_functions<registry::registry_error> {
+struct domain_of<registry::registry_error> {
     using enum registry::registry_error;
     using enum error_detail;
     static constexpr registry::detail::error_row rows[]{

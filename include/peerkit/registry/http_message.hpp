@@ -5,7 +5,6 @@
 
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>
-#include <peerkit/core/request_target.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/registry/error.hpp>
 
@@ -47,12 +46,6 @@ struct api_response {
     std::vector<header_field> headers{};
     std::string body{};
 };
-
-/// The path and parameters of a request. The old name of `peerkit::request_target`.
-using request_target = peerkit::request_target;
-
-/// Appends a parameter value to a URL and escapes special characters.
-inline void append_escaped(std::string_view value, std::string& to) { peerkit::detail::append_escaped(value, to); }
 
 } // namespace registry
 PEERKIT_END_NAMESPACE

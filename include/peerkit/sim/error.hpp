@@ -30,7 +30,7 @@ enum class sim_error : std::uint16_t {
 } // namespace sim
 
 template <>
-struct domain_of<sim::sim_error> : detail::domain_functions<sim::sim_error> {
+struct domain_of<sim::sim_error> {
     using enum sim::sim_error;
     using enum error_detail;
     static constexpr detail::error_row<sim::sim_error, error_detail::unspecified> rows[]{

@@ -89,11 +89,14 @@ struct alignas(64) resident {
     std::unique_ptr<discovery_source> discovery; ///< null: the default
     std::uint32_t discovery_run = 0;
     bool discovering = false;
-    std::optional<discovery_answer> answer; ///< found, but not delivered yet
-    time_point discovery_hint = never;      ///< when to report that something watched has changed
-    std::optional<std::uint64_t> announced; ///< report an announcement with another incarnation
-    std::size_t view_size = 0;              ///< at the last check
-    std::vector<occurrence> waiting;        ///< while paused, or before it listens
+    bool answered_partially = false; ///< in the current search, so the node may ask for the next one early
+    bool search_again = false;       ///< the node did so
+    std::vector<discovery::candidate> last_answer; ///< of `discovery`, since the node started
+    std::optional<discovery_answer> answer;        ///< found, but not delivered yet
+    time_point discovery_hint = never;             ///< when to report that something watched has changed
+    std::optional<std::uint64_t> announced;        ///< report an announcement with another incarnation
+    std::size_t view_size = 0;                     ///< at the last check
+    std::vector<occurrence> waiting;               ///< while paused, or before it listens
     std::size_t waiting_datagrams = 0;
     std::vector<simulated_interface> interfaces; ///< without the first one
     std::optional<duration> reverted_at;         ///< the last time that it was reverted to a snapshot

@@ -609,11 +609,6 @@ private:
     void tell_closed(node_index i, gossip::stream_id stream, std::optional<error> why);
 
     // impl/world_discovery.hpp
-    struct search_state {
-        bool answered_partially = false; ///< in the current search, so the node may ask for the next one early
-        bool search_again = false;       ///< the node did so
-        std::vector<discovery::candidate> last_answer; ///< of its source, since the node started
-    };
     void request_discovery(node_index i);
     void begin_discovery(node_index i);
     void deliver_candidates(node_index i, std::vector<discovery::candidate> const& found);
@@ -659,7 +654,6 @@ private:
     std::map<node_index, snapshot> snapshots_;
     gossip::outbox twin_out_;
     std::vector<std::byte> twin_input_;
-    std::vector<search_state> searches_; ///< by node index
     audit<Node> audit_;
     std::size_t running_ = 0;
     std::vector<parcel> parcels_;

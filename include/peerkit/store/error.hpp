@@ -49,7 +49,7 @@ enum class store_error : std::uint16_t {
 } // namespace store
 
 template <>
-struct domain_of<store::store_error> : detail::domain_functions<store::store_error> {
+struct domain_of<store::store_error> {
     using enum store::store_error;
     using enum error_detail;
     static constexpr detail::error_row<store::store_error> rows[]{

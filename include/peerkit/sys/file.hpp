@@ -67,7 +67,7 @@ inline constexpr std::string_view path_separators = "/";
 class file_state {
 public:
     file_state() noexcept = default;
-    // NOLINTNEXTLINE(*-explicit-*): released programs pass a `stat` to `net::stamp_of`
+    // NOLINTNEXTLINE(*-explicit-*): the functions that call `stat` assign its result
     file_state(struct ::stat const& about) noexcept : about_{about} {}
 
     [[nodiscard]] bool is_regular() const noexcept { return S_ISREG(about_.st_mode); }

@@ -47,7 +47,7 @@ enum class wire_error : std::uint16_t {
 } // namespace wire
 
 template <>
-struct domain_of<wire::wire_error> : detail::domain_functions<wire::wire_error> {
+struct domain_of<wire::wire_error> {
     using enum wire::wire_error;
     using enum error_detail;
     static constexpr detail::error_row<wire::wire_error> rows[]{

@@ -113,8 +113,7 @@ struct message {
 
     /// Returns the address in an `observed` message; an empty one for other types.
     [[nodiscard]] ip_endpoint where() const noexcept;
-    /// Returns the content of a `digest` message. As in earlier versions, `flags`, `count`, `nonce` and `incarnation`
-    /// have the same numbers.
+    /// Returns the content of a `digest` message, which is stored in `flags`, `count`, `nonce` and `incarnation`.
     [[nodiscard]] digest_head digest() const noexcept {
         return {static_cast<digest_kind>(flags), count, nonce, incarnation};
     }

@@ -5,6 +5,7 @@
 
 #include <context/sans_io.hpp>
 #include <peerkit/gossip/event_queue.hpp>
+#include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/heartbeat.hpp>
 #include <peerkit/gossip/lifeguard.hpp>
 #include <peerkit/gossip/member_changes.hpp>
@@ -12,7 +13,8 @@
 #include <peerkit/gossip/persistent_swim.hpp>
 #include <peerkit/gossip/plain_swim.hpp>
 #include <peerkit/gossip/refusal_name.hpp>
-#include <peerkit/net/recorded_node.hpp>
+#include <peerkit/net/node.hpp>
+#include <peerkit/node/node_logic.hpp>
 
 #include <vector>
 

@@ -6,6 +6,7 @@
 #include <context/host.hpp>
 #include <peerkit/discovery/mdns.hpp>
 #include <peerkit/discovery/static_list.hpp>
+#include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/net/any_http_client.hpp>
 #include <peerkit/net/any_resolver.hpp>
@@ -33,7 +34,6 @@
 #include <peerkit/net/pem_file.hpp>
 #include <peerkit/net/pubsub.hpp>
 #include <peerkit/net/read_config.hpp>
-#include <peerkit/net/recorded_node.hpp>
 #include <peerkit/net/registry_server.hpp>
 #include <peerkit/net/registry_thread.hpp>
 #include <peerkit/net/replicated_map.hpp>
@@ -44,6 +44,7 @@
 #include <peerkit/net/thread_replicated_map.hpp>
 #include <peerkit/net/thread_streams.hpp>
 #include <peerkit/net/udp_transport.hpp>
+#include <peerkit/node/node_logic.hpp>
 
 #include <asio/co_spawn.hpp>
 #include <asio/ip/tcp.hpp>

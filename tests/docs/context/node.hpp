@@ -4,9 +4,10 @@
 #define PEERKIT_TESTS_DOCS_CONTEXT_NODE_HPP
 
 #include <context/sans_io.hpp>
+#include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/node/key_rotation.hpp>
+#include <peerkit/node/node_logic.hpp>
 #include <peerkit/node/own_announcement.hpp>
-#include <peerkit/node/recorded_logic.hpp>
 
 #include <concepts>
 #include <vector>

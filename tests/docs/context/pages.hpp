@@ -5,6 +5,7 @@
 
 #include <context/host.hpp>
 #include <context/simnet.hpp>
+#include <peerkit/discovery.hpp>
 #include <peerkit/discovery/make_strategy.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/lifeguard.hpp>
@@ -16,11 +17,10 @@
 #include <peerkit/net/or_throw.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/pubsub.hpp>
-#include <peerkit/net/recorded_node.hpp>
 #include <peerkit/net/replicated_map.hpp>
 #include <peerkit/net/shared_map.hpp>
 #include <peerkit/net/thread_streams.hpp>
-#include <peerkit/peerkit.hpp>
+#include <peerkit/node.hpp>
 #include <peerkit/registry/make_strategy.hpp>
 #include <peerkit/sim/default_world.hpp>
 #include <peerkit/sim/replay.hpp>

@@ -260,7 +260,7 @@ TEST_CASE("the same inputs give the same outputs, byte for byte") {
         c.run_for(60s);
         c.crash(4);
         c.run_for(60s);
-        crypto::word_hash hash{1};
+        word_hash hash{1};
         for (auto const& r : tape) hash.part(r.frame);
         return hash.value();
     };

@@ -36,14 +36,15 @@ public:
 
 private:
     static std::unique_ptr<logic_type> make_logic(std::vector<peerkit::typed_address> addresses) {
-        node_config config = quick("bare");
-        auto with = node::seats_of(config).value();
+        namespace crypto = peerkit::crypto;
+        REQUIRE(crypto::ensure_sodium());
         peerkit::node::node_options options;
         options.self.name = "bare";
         options.self.gossip_port = 7946;
         options.self.addresses = std::move(addresses);
-        return std::make_unique<node::logic_type>(std::move(with.identity), std::move(with.seal),
-                                                  std::move(with.random), std::move(options));
+        return std::make_unique<node::logic_type>(crypto::ed25519_identity::generate().value(),
+                                                  crypto::xchacha_sealing{test_key()},
+                                                  crypto::secure_rng::make().value(), std::move(options));
     }
 };
 

@@ -170,7 +170,7 @@ TEST_CASE("the interfaces of this machine are listed, and something can be adver
     REQUIRE(all);
     CHECK(std::any_of(all->begin(), all->end(), [](auto const& i) {
         bool const v4 = i.address.family() == ip_family::v4;
-        return i.address.is_loopback() && !i.interface.empty() && i.prefix_length == (v4 ? 8 : 128);
+        return i.address.is_loopback() && !i.nic.empty() && i.prefix_length == (v4 ? 8 : 128);
     }));
     auto const got = advertised_addresses({});
     REQUIRE(got);

@@ -76,7 +76,7 @@ TEST_CASE("what is sent to one address arrives as such, and what is too large is
     auto const one = mdns_socket::open(ip_family::v4, lo_nic(), port);
     REQUIRE(one);
     CHECK(one->family() == ip_family::v4);
-    CHECK(one->interface() == lo());
+    CHECK(one->nic() == lo());
     ip_endpoint const self{ip_address::v4(127, 0, 0, 1), port};
     REQUIRE(one->send(self, as_bytes("to you")));
     discovery::mdns_origin origin;
@@ -156,7 +156,7 @@ mdns_nic nic(std::uint32_t index, std::initializer_list<char const*> addresses) 
     for (char const* const text : addresses) made.subnets.push_back({*ip_address::parse(text), 24});
     return made;
 }
-std::vector<std::uint32_t> left(std::vector<mdns_nic> all, std::vector<link_facts> const& links) {
+std::vector<std::uint32_t> left(std::vector<mdns_nic> all, std::vector<peerkit::sys::link_facts> const& links) {
     std::vector<std::uint32_t> indexes;
     for (mdns_nic const& one : without_inner(std::move(all), links)) indexes.push_back(one.index);
     return indexes;
@@ -165,9 +165,10 @@ std::vector<std::uint32_t> left(std::vector<mdns_nic> all, std::vector<link_fact
 } // namespace
 
 TEST_CASE("interfaces of containers are left out: ports of bridges, and ends of cables without an address") {
-    std::vector<link_facts> const host{{2, 0, "", ""},       {3, 0, "bridge", ""},     {4, 3, "veth", "bridge"},
-                                       {5, 0, "veth", ""},   {6, 0, "bridge", ""},     {7, 6, "", "bridge"},
-                                       {8, 0, "bridge", ""}, {9, 8, "veth", "bridge"}, {10, 11, "vlan", "vrf"}};
+    std::vector<peerkit::sys::link_facts> const host{
+        {2, 0, "", ""},       {3, 0, "bridge", ""},     {4, 3, "veth", "bridge"},
+        {5, 0, "veth", ""},   {6, 0, "bridge", ""},     {7, 6, "", "bridge"},
+        {8, 0, "bridge", ""}, {9, 8, "veth", "bridge"}, {10, 11, "vlan", "vrf"}};
     CHECK(left({nic(2, {"192.0.2.7"}), nic(3, {"172.17.0.1", "fe80::3"}), nic(4, {"fe80::4"}), nic(5, {"fe80::5"}),
                 nic(6, {"fe80::6"}), nic(7, {"fe80::7"}), nic(8, {"fe80::8"}), nic(10, {"fe80::a"})},
                host) == std::vector<std::uint32_t>{2, 6, 10, 3});
@@ -183,7 +184,7 @@ TEST_CASE("interfaces of containers are left out: ports of bridges, and ends of 
 
 TEST_CASE("of hundreds of interfaces, those to other machines are used first, and no more than the limit") {
     std::vector<mdns_nic> all;
-    std::vector<link_facts> links;
+    std::vector<peerkit::sys::link_facts> links;
     for (std::uint32_t i = 1; i <= 300; ++i) {
         all.push_back(nic(i, {"10.0.0.1"}));
         links.push_back({i, 0, i == 300 ? "" : "bridge", ""});

@@ -158,8 +158,9 @@ TEST_CASE("three nodes in one loop join through one of them and all see all") {
 }
 
 TEST_CASE("the program of the README ends when its node leaves without a signal") {
-    std::string program = "hello", key, port = "0", peers;
-    for (int i = 0; i < 4; ++i) key += "0123456789abcdef";
+    scratch_directory const scratch;
+    std::string program = "hello", key = scratch.file("net.key"), port = "0", peers;
+    REQUIRE(peerkit::crypto::save_network_key(key, test_key()));
     std::cout.flush(); // or both processes print what waits there
     pid_t const child = ::fork();
     REQUIRE(child >= 0);

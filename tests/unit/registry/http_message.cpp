@@ -2,20 +2,22 @@
 // Tests of messages: escaped parameters, and headers.
 #include <peerkit/registry/http_message.hpp>
 
+#include <peerkit/core/request_target.hpp>
+
 #include <doctest/doctest.h>
 
 #include <array>
 #include <string>
 
 namespace registry = peerkit::registry;
-using registry::request_target;
+using peerkit::request_target;
 
 TEST_CASE("what is escaped is decoded to what it was") {
     std::string all;
     for (int c = 0x20; c < 0x7f; ++c) all += static_cast<char>(c);
     all += "gr\xc3\xbc\xc3\x9f";
     std::string target = "/x?v=";
-    registry::append_escaped(all, target);
+    peerkit::detail::append_escaped(all, target);
     auto const read = request_target::parse(target);
     REQUIRE(read);
     CHECK(read->find("v") == all);

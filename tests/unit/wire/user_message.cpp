@@ -61,7 +61,7 @@ TEST_CASE("a broadcast reads as it was written, whatever its size") {
         CHECK(read->topic() == "chat/room-1");
         CHECK(equal(read->payload(), payload));
         CHECK(equal(read->signature(), filled(64, 0x5a)));
-        CHECK(read->small() == (size <= limits::datagram_payload));
+        CHECK(read->fits_datagram() == (size <= limits::datagram_payload));
     }
 }
 

@@ -3,7 +3,9 @@
 #ifndef PEERKIT_NET_IMPL_NODE_HPP
 #define PEERKIT_NET_IMPL_NODE_HPP
 
+#include <peerkit/core/network_id.hpp>
 #include <peerkit/crypto/key_ring.hpp>
+#include <peerkit/crypto/network_name.hpp>
 #include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/net/node.hpp>
 #include <peerkit/node/node_logic.hpp>
@@ -17,11 +19,11 @@ namespace net {
 
 template <typename Policies>
 result<basic_node<Policies>> basic_node<Policies>::assemble(asio::any_io_executor executor, node_config config,
-                                                            network_id network, seats with,
-                                                            typename Policies::anti_entropy anti_entropy,
+                                                            seats with, typename Policies::anti_entropy anti_entropy,
                                                             typename Policies::detector detector,
                                                             typename Policies::compression compression,
                                                             gossip::detail::selection_of<Policies> selection) {
+    network_id const network = crypto::network_id_of(config.network);
     node_id const self = with.identity.id();
     auto const make = [&](peerkit::node::node_options options) -> made_logic {
         auto logic =

@@ -11,8 +11,9 @@ namespace sim {
 
 template <SimulatedNode Node>
 void world<Node>::request_discovery(node_index i) {
-    searches_[i].search_again = residents_[i].discovering && searches_[i].answered_partially;
-    if (!searches_[i].search_again) begin_discovery(i);
+    resident_type& r = residents_[i];
+    r.search_again = r.discovering && r.answered_partially;
+    if (!r.search_again) begin_discovery(i);
 }
 
 template <SimulatedNode Node>
@@ -20,7 +21,7 @@ void world<Node>::begin_discovery(node_index i) {
     resident_type& r = residents_[i];
     ++r.discovery_run;
     r.discovering = true;
-    searches_[i].answered_partially = false;
+    r.answered_partially = false;
     r.looked = now_;
     r.announced.reset();
     r.answer.reset();
@@ -49,16 +50,15 @@ void world<Node>::on_discovery(occurrence const& what) {
     if (r.discovery != nullptr && !r.answer) {
         take_progress(i, r.discovery->resume(r.clock.to_node(now_)));
         if (r.answer) return;
-        auto const extended =
-            discovery::detail::extend_answer(searches_[i].last_answer, r.discovery->take_partial_answer());
+        auto const extended = discovery::detail::extend_answer(r.last_answer, r.discovery->take_partial_answer());
         if (extended.empty()) return;
-        searches_[i].answered_partially = true;
+        r.answered_partially = true;
         return deliver_candidates(i, extended);
     }
     discovery_answer answer = r.answer ? std::move(*r.answer) : discovery_answer{default_candidates(i)};
     r.answer.reset();
     r.discovering = false;
-    if (searches_[i].search_again) r.discovery_hint = now_;
+    if (r.search_again) r.discovery_hint = now_;
     if (r.discovery_hint != never) tell_hint(i, std::exchange(r.discovery_hint, never) - now_);
     announcement_changed(i); // it may have, before there was an answer
     if (!answer) {
@@ -66,7 +66,7 @@ void world<Node>::on_discovery(occurrence const& what) {
             i, {elapsed(), trace_kind::discovery_failed, nobody, i, 0, answer.error().value()},
             [&](Node& n, time_point now, gossip::outbox& out) { n.on_discovery_failed(answer.error(), now, out); });
     }
-    if (r.discovery != nullptr) searches_[i].last_answer = *answer;
+    if (r.discovery != nullptr) r.last_answer = *answer;
     deliver_candidates(i, *answer);
 }
 

@@ -23,7 +23,6 @@ node_index world<Node>::spawn(std::string name, node_index copy_of, node_index a
     r.clock = node_clock{std::chrono::seconds{1000} + uniform(seeds_, duration{std::chrono::hours{300}})};
     timers_.add();
     cpu_.add();
-    searches_.emplace_back();
     net_.know(i);
     streams_.know(i);
     if (address_of != nobody) {
@@ -201,7 +200,7 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
     --running_;
     ++r.discovery_run;
     r.discovering = false;
-    searches_[i].last_answer.clear();
+    r.last_answer.clear();
     r.machine_down = machine_too;
     r.paused = r.waits_for_cpu = false;
     cpu_.end_run(i, now_);

@@ -430,7 +430,7 @@ TEST_CASE("behaviour 28: conflicting records with the same incarnation have the 
         auto const found = s->find(one.id());
         REQUIRE(found.has_value());
         CHECK(found->state() == member_state::left);
-        crypto::word_hash hash{1};
+        word_hash hash{1};
         hash.part(found->record().bytes());
         ends.push_back(hash.value());
         CHECK(s.count(event_kind::conflict) >= 1);

@@ -20,6 +20,9 @@ using peerkit::gossip::delivery;
 using peerkit::gossip::delivery_kind;
 using peerkit::gossip::incoming;
 using peerkit::gossip::request_id;
+using peerkit::net::detail::handler_host;
+using peerkit::net::detail::handler_of;
+using peerkit::net::detail::message_handler;
 
 namespace {
 

@@ -181,12 +181,8 @@ TEST_CASE("every form of start runs the node, and calls the set-up function if t
     CHECK(is_running(node_thread::start(quick("a"), nullptr)));
     CHECK(is_running(node_thread::start(quick("a"), set_up)));
     CHECK(is_running(node_thread::start(quick("a"), accept_announcements{})));
-    CHECK(is_running(node_thread::start(quick("a"), accept_announcements{}, {})));
     CHECK(is_running(node_thread::start(quick("a"), accept_announcements{}, set_up)));
-    auto config = quick("a");
-    auto seats = node::seats_of(config).value();
-    CHECK(is_running(node_thread::start(quick("a"), peerkit::crypto::network_id_of("test"), std::move(seats), set_up)));
-    CHECK(set_ups == 3);
+    CHECK(set_ups == 2);
     CHECK(node_thread::start({}).error() == net_error::no_key);
     CHECK(node_thread::start({}, set_up).error() == net_error::no_key);
     CHECK(node_thread::create({}).error() == net_error::no_key);

@@ -119,7 +119,7 @@ PEERKIT_DECL std::string to_json(node_health const& h) {
                   std::ranges::all_of(h.map_overviews, [](auto const& map) { return map.second.stop_risk.empty(); }));
     }
     if (h.alone) detail::write_texts(out, "alone", *h.alone);
-    detail::write_texts(out, "troubles", h.troubles); // released programs expect it last
+    detail::write_texts(out, "troubles", h.troubles);
     return std::move(out.close('}')).text();
 }
 

@@ -18,19 +18,19 @@ PEERKIT_DECL bool mdns_nic::reaches(ip_address const& other) const noexcept {
            std::any_of(subnets.begin(), subnets.end(), [&other](ip_prefix const& p) { return p.contains(other); });
 }
 
-PEERKIT_DECL std::vector<mdns_nic> without_inner(std::vector<mdns_nic> all, std::vector<link_facts> const& links) {
+PEERKIT_DECL std::vector<mdns_nic> without_inner(std::vector<mdns_nic> all, std::vector<sys::link_facts> const& links) {
     auto const facts_of = [&links](std::uint32_t index) {
         auto const found =
-            std::find_if(links.begin(), links.end(), [=](link_facts const& l) { return l.index == index; });
-        return found == links.end() ? link_facts{} : *found;
+            std::find_if(links.begin(), links.end(), [=](sys::link_facts const& l) { return l.index == index; });
+        return found == links.end() ? sys::link_facts{} : *found;
     };
     std::vector<std::uint32_t> to_others; // bridges with a port that is no end of a container or virtual machine
-    for (link_facts const& l : links) {
+    for (sys::link_facts const& l : links) {
         if (l.master != 0 && l.kind != "veth" && l.kind != "tun") to_others.push_back(l.master);
     }
     std::vector<mdns_nic> outer, inner, makeshift;
     for (mdns_nic& nic : all) {
-        link_facts const facts = facts_of(nic.index);
+        sys::link_facts const facts = facts_of(nic.index);
         if (facts.master != 0 && facts.port_of != "vrf") continue; // it has no traffic of its own
         bool const leads_out = std::find(to_others.begin(), to_others.end(), nic.index) != to_others.end();
         bool const is_inner = facts.kind == "veth" || (facts.kind == "bridge" && !leads_out);
@@ -61,7 +61,7 @@ PEERKIT_DECL result<std::vector<mdns_nic>> list_mdns_interfaces(std::vector<std:
         nic->subnets.push_back({one.address, one.prefix_length});
     });
     if (failed != 0) return fail(net_error::interfaces_unknown, static_cast<std::uint64_t>(failed), "interfaces");
-    if (names.empty()) found = without_inner(std::move(found), list_links());
+    if (names.empty()) found = without_inner(std::move(found), sys::list_links());
     bool const others = std::any_of(found.begin(), found.end(), [](mdns_nic const& n) { return !n.loopback; });
     if (others && loopback == mdns_loopback::if_alone && names.empty()) {
         std::erase_if(found, [](mdns_nic const& n) { return n.loopback; });

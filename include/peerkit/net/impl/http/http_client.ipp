@@ -3,14 +3,6 @@
 #ifndef PEERKIT_NET_IMPL_HTTP_HTTP_CLIENT_IPP
 #define PEERKIT_NET_IMPL_HTTP_HTTP_CLIENT_IPP
 
-// The CMake targets define PEERKIT_HTTPS and link OpenSSL. Before there was this macro, programs that were compiled
-// without CMake asked cpp-httplib for https.
-#if defined(CPPHTTPLIB_OPENSSL_SUPPORT) && !defined(PEERKIT_HTTPS)
-#    define PEERKIT_HTTPS
-#    pragma message("peerkit: https needs OpenSSL instead of cpp-httplib: link with -lssl -lcrypto, and define \
-PEERKIT_HTTPS instead of CPPHTTPLIB_OPENSSL_SUPPORT")
-#endif
-
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/detail/http_fields.hpp>
 #include <peerkit/core/error.hpp>

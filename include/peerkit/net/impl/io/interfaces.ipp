@@ -49,7 +49,7 @@ PEERKIT_DECL std::vector<typed_address> choose_addresses(std::vector<interface_a
     for (int pass = 0; pass < 4 && seen.empty(); ++pass) {
         for (interface_address const& one : from) {
             ip_address const& a = one.address;
-            address_class const c = classify(a, {}, one.nic());
+            address_class const c = classify(a, {}, one.nic);
             if (c == address_class::unusable || makeshift(one, c) != pass) continue;
             if (family != ip_family::none && a.family() != family) continue;
             if (std::find(seen.begin(), seen.end(), a) != seen.end()) continue;
@@ -74,7 +74,7 @@ PEERKIT_DECL std::vector<typed_address> choose_addresses(std::vector<interface_a
 PEERKIT_DECL std::vector<ip_prefix> own_subnets(std::vector<interface_address> const& from, ip_family family) {
     std::vector<ip_prefix> own;
     for (interface_address const& one : from) {
-        address_class const c = classify(one.address, {}, one.nic());
+        address_class const c = classify(one.address, {}, one.nic);
         if (!one.running || c >= address_class::container_bridge) continue;
         if (family != ip_family::none && one.address.family() != family) continue;
         ip_prefix const made{one.address, one.prefix_length};

@@ -43,7 +43,7 @@ PEERKIT_DECL void peer_routes::set_links(std::vector<interface_address> const& i
     zones_.clear();
     for (bool const to_containers : {false, true}) {
         for (interface_address const& own : interfaces) {
-            if (own.zone == 0 || !own.running || is_container_bridge(own.nic()) != to_containers) continue;
+            if (own.zone == 0 || !own.running || is_container_bridge(own.nic) != to_containers) continue;
             link_local_.push_back({own.address, own.zone});
             bool const listed = std::find(zones_.begin(), zones_.end(), own.zone) != zones_.end();
             if (needs_zone(own.address) && !listed && zones_.size() < max_flooded_links) zones_.push_back(own.zone);
@@ -59,7 +59,7 @@ PEERKIT_DECL void peer_routes::set_substitutes(std::vector<interface_address> co
                            [&](typed_address const& a) { return a.address == own.address; });
     };
     auto const device = [](interface_address const& own) { // "eth0:1" is a label on eth0
-        return std::string_view{own.nic()}.substr(0, own.nic().find(':'));
+        return std::string_view{own.nic}.substr(0, own.nic.find(':'));
     };
     substitutes_.clear();
     for (interface_address const& primary : interfaces) {

@@ -28,9 +28,6 @@
 
 #include <algorithm>
 #include <iterator>
-#ifndef PEERKIT_COMPILED
-#    include <filesystem> // released programs may rely on it
-#endif
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -703,11 +700,13 @@ PEERKIT_NODE_DECL void node_base::start_leave(runtime_pointer const& runtime,
     runtime->spawn(detail::flush_operation::leave(runtime, std::move(operation)));
 }
 
-PEERKIT_NODE_DECL void node_base::set_handler(std::string_view topic, message_handler handler) {
+PEERKIT_NODE_DECL void node_base::set_handler(std::string_view topic, detail::message_handler handler) {
     runtime_->handlers().set(topic, std::move(handler));
 }
 
-PEERKIT_NODE_DECL void node_base::set_handler(topics_handler handler) { runtime_->handlers().set(std::move(handler)); }
+PEERKIT_NODE_DECL void node_base::set_handler(detail::topics_handler handler) {
+    runtime_->handlers().set(std::move(handler));
+}
 
 PEERKIT_NODE_DECL result<void> node_base::check_running() const noexcept { return runtime_->check_running(); }
 

@@ -16,7 +16,7 @@ using peerkit::net::interface_address;
 namespace {
 
 std::vector<interface_address> machine_with(ip_address address) {
-    return {{.address = address, .interface = "eth0", .prefix_length = 24}};
+    return {{.address = address, .nic = "eth0", .prefix_length = 24}};
 }
 
 /// A node that started on a machine with a single address.

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of challenges: whose they are, how long and how often they are good.
-#include <peerkit/registry/challenge_book.hpp>
+#include <peerkit/registry/detail/admission.hpp>
 
 #include "support/registrants.hpp"
 

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of candidates made of announcements.
-#include <peerkit/registry/record_candidate.hpp>
+#include <peerkit/registry/protocol.hpp>
 
 #include "support/registry_life.hpp"
 

@@ -1,12 +1,13 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of a node on sockets that is recorded: what it did on the net is done again without one.
-#include <peerkit/net/recorded_node.hpp>
+#include <peerkit/net/node.hpp>
 
 #include "unit/net/support.hpp"
 
 #include <peerkit/crypto/network_key.hpp>
 #include <peerkit/discovery/static_list.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/sim/recording.hpp>
 #include <peerkit/sim/replay.hpp>
 
@@ -45,11 +46,12 @@ net::node_config config_of(std::string name) {
 TEST_CASE("a node on the net that was recorded does the same again without a net and without its keys") {
     asio::io_context loop;
     gossip::flight_recorder recorder{std::size_t{4} << 20U};
-    auto one = net::create_recorded<net::node>(loop.get_executor(), config_of("one"), nullptr);
+    auto one = net::node::create(loop.get_executor(), config_of("one"));
     REQUIRE(one);
     auto config = config_of("two");
     config.discovery = discovery::static_list::parse(one->local().to_string()).value();
-    auto two = net::create_recorded<net::node>(loop.get_executor(), std::move(config), &recorder);
+    config.recorder = &recorder;
+    auto two = net::node::create(loop.get_executor(), std::move(config));
     REQUIRE(two);
     REQUIRE(one->start());
     REQUIRE(two->start());

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of the HTTP client against servers on unix sockets: good, slow, rude and absent ones.
-#include <peerkit/net/http_get.hpp>
+#include <peerkit/net/detail/http/http_exchange.hpp>
 
 #include "unit/net/support.hpp"
 

@@ -1,8 +1,0 @@
-// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// For programs written for release 0.1a: this header is in detail/ now.
-#ifndef PEERKIT_NET_FRAMED_STREAM_HPP
-#define PEERKIT_NET_FRAMED_STREAM_HPP
-
-#include <peerkit/net/detail/io/framed_stream.hpp>
-
-#endif
