@@ -46,7 +46,7 @@ class BlockedUdp(unittest.TestCase):
             self.assertEqual(machine.events("dead"), [], machine.name)
 
         def troubles(machine):
-            command = ["ip", "netns", "exec", machine.space, PROGRAM, "status", f"127.0.0.1:{API}"]
+            command = ["ip", "netns", "exec", machine.space, PROGRAM, "status", "--api", f"127.0.0.1:{API}"]
             run = subprocess.run(command, check=True, capture_output=True, text=True, timeout=PATIENCE)
             return " ".join(json.loads(run.stdout)["troubles"])
 

@@ -104,7 +104,7 @@ class Nodes(Case):
         gossip, api, closed = free_ports(3)
         checks = [f"web=http://127.0.0.1:{api}/metrics", f"sql=tcp:127.0.0.1:{closed}", "job=command:sh -c 'exit 1 # \"a\"'"]
         node = {"address": "127.0.0.1", "gossip_port": gossip, "api_port": api, "roles": ["db", "edge"],
-                "services": ["web:80", "sql=5432=it's a, b", "job"], "checks": checks}  # fmt: skip
+                "services": ["web=80", "sql=5432=it's a, b", "job"], "checks": checks}  # fmt: skip
         self.assertMade({"name": "lab", "discovery": "static", "nodes": [node]})
         words = ["--config", "node.conf", "--bind", "127.0.0.1", "--check-interval", "1", "--check-failures", "1"]
         process = subprocess.Popen([PROGRAM, *words], cwd=self.out / "lab01", env=CLEAN,

@@ -115,7 +115,7 @@ class Schemas(unittest.TestCase):
             (changed(static, ("nodes", 1, "roles"), ["a b"]), False),
             (changed(static, ("nodes", 1, "roles"), ["db", "db"]), False),
             (changed(static, ("nodes", 1, "roles"), list("abcdefghi")), False),
-            (changed(static, ("nodes", 1, "services"), ["sql", "web:80", "dns==no port"]), True),
+            (changed(static, ("nodes", 1, "services"), ["sql", "web=80", "dns==no port"]), True),
             (changed(static, ("nodes", 1, "services"), ["sql=five"]), False),
             (changed(static, ("nodes", 1, "checks"), ["sql"]), False),
             (changed(static, ("nodes", 1, "checks"), [{"sql": "pid:sql.pid"}]), False),

@@ -14,12 +14,12 @@ from replaced_nodes import PATIENCE, PROGRAM, main
 
 
 class OldNode(http.server.BaseHTTPRequestHandler):
-    """Rejects newer routes and parameters as release 0.2.0 does."""
+    """Rejects newer routes and parameters in the words of release 0.4."""
 
     def do_GET(self):
         status, error = 404, f'there is no "{self.path}"; there are /, /health, /maps/, /members'
         if self.path.startswith("/maps/"):
-            status, error = 400, "there is no parameter 'keys_only'; there are prefix, watch, after and limit"
+            status, error = 400, "unknown parameter 'keys_only'; this request takes prefix, watch, after and limit"
         body = json.dumps({"error": error}).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
@@ -186,7 +186,7 @@ class DataCommands(ApiCase):
         self.assertNotIn("peerkit/shards/", self.nodes[0].log.read_text())
 
     def test_a_replication_factor_without_its_equals_sign_is_refused(self):
-        command = [PROGRAM, "--open-network", "--check", "--store", "memory", "--map", "sessions", "3"]
+        command = [PROGRAM, "--open-network", "--check", "--store", "memory", "--map", "sessions 3"]
         done = subprocess.run(command, capture_output=True, timeout=PATIENCE, check=False)
         self.assertEqual(done.returncode, 2)
         self.assertIn(b"use NAME=3", done.stderr)

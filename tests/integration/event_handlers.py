@@ -135,7 +135,7 @@ class EventHandlers(NodeCase):
         (self.scratch / "shims").mkdir()
         shim = self.script('exec /usr/bin/python3 "$@"').rename(self.scratch / "shims/python")
         for variables, flags in (
-            ([], ["--on-event", "message=/bin/sh", self.script("true")]),
+            ([], ["--on-event", "message=/bin/sh"]),
             ([], ["--on-event", link]),
             ([], ["--on-event", shim]),
             ([], ["--on-query", "load=sh -s"]),

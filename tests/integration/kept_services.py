@@ -188,7 +188,8 @@ class KeptServices(NodeCase):
         ages = {"expired": 3601, "expiring": 3597, "fresh": 60}
         reports = {name: {"health": "passing", "reason": "", "time_ms": int(time.time() - age) * 1000} for name, age in ages.items()}
         (self.state / "health.json").write_text(json.dumps({"format": 1, "reports": reports}))
-        self.start(0, "--state-dir", self.state, "--service", *ages, "--check-service", *(f"{name}=ttl:1h" for name in ages))
+        checks = [f"--check-service={name}=ttl:1h" for name in ages]
+        self.start(0, "--state-dir", self.state, "--service", ",".join(ages), *checks)
         self.assertNotEqual(self.services()["expired"], "usable")
         self.until(lambda: self.services() == {"expired": "no report in time", "expiring": "no report in time", "fresh": "usable"})
 
@@ -211,7 +212,7 @@ class KeptServices(NodeCase):
         self.start(0, "--state-dir", self.state, "--service", "mail=25,sql=5432")
         self.assertEqual(self.services(), {"job": "no check has passed yet", "mail": "maintenance: new disk",
                                            "sql": "maintenance: migration", "web": "usable"})  # fmt: skip
-        self.nodes[0].command.append("web=443")
+        self.nodes[0].command += ["--service", "web=443"]
         self.restart()
         self.assertEqual(self.ports()["web"], 443)
 

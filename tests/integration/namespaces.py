@@ -115,7 +115,7 @@ class Machine:
                 into.append(line.rstrip("\n"))
 
     def members(self):
-        command = ["ip", "netns", "exec", self.space, PROGRAM, "status", f"127.0.0.1:{API}"]
+        command = ["ip", "netns", "exec", self.space, PROGRAM, "status", "--api", f"127.0.0.1:{API}"]
         run = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
         if run.returncode != 0:
             raise AssertionError(f"{self.name} does not answer: {run.stderr}\n" + "\n".join(self.log))

@@ -60,7 +60,8 @@ class Operating(NodeCase):
         screen, terminal = pty.openpty()
         self.addCleanup(os.close, screen)
         self.addCleanup(os.close, terminal)
-        subprocess.run([PROGRAM, "status", f"127.0.0.1:{self.nodes[0].api}"], stdout=terminal, check=True, timeout=PATIENCE)
+        command = [PROGRAM, "status", "--api", f"127.0.0.1:{self.nodes[0].api}"]
+        subprocess.run(command, stdout=terminal, check=True, timeout=PATIENCE)
         self.assertRegex(os.read(screen, 4096).decode(), r"^(No problems\.|Problems:)\r\n")
 
     def test_info_and_status_say_that_a_node_with_another_key_cannot_join(self):

@@ -468,32 +468,32 @@ class Api(Case):
 
     def test_status_prints_the_health_of_a_node_and_fails_without_one(self):
         node = self.node("--name", "asked")
-        seen = call("status", f"127.0.0.1:{node.api}")
+        seen = call("status", "--api", f"127.0.0.1:{node.api}")
         self.assertEqual((seen.returncode, json.loads(seen.stdout)["name"]), (0, "asked"))
         node.close()
-        self.assertRefused(call("status", f"127.0.0.1:{node.api}"), 1, f"no node is listening at 127.0.0.1:{node.api}")
-        self.assertRefused(call("status", "a:b:c"), 2, "a:b:c")
+        self.assertRefused(call("status", "--api", f"127.0.0.1:{node.api}"), 1, f"no node is listening at 127.0.0.1:{node.api}")
+        self.assertRefused(call("status", "--api", "a:b:c"), 2, "a:b:c")
 
     def test_members_are_listed_as_a_table_and_as_the_api_answers(self):
         first = self.node("--name", "a", "--label", 'zone=b,rack="1,2"')
         second = self.node("--name", "bb", "--peers", f"127.0.0.1:{first.listen}")
         until(lambda: len(second.states()) == 2, "they meet", first, second)
         api = f"127.0.0.1:{second.api}"
-        lines = call("members", api).stdout.splitlines()
+        lines = call("members", "--api", api).stdout.splitlines()
         self.assertEqual([line.split()[:3] for line in lines],
                          [["NAME", "ID", "STATE"], ["a", first.id[:16], "alive"], ["bb", second.id[:16], "alive"]])
         self.assertTrue(lines[1].endswith('rack="1,2",zone=b'), lines[1])
         self.assertEqual(len({line.find(word) for line, word in zip(lines, ("STATE", "alive", "alive"))}), 1)
-        chosen = json.loads(call("members", "--filter", "zone=b", "--format", "json", api).stdout)["members"]
+        chosen = json.loads(call("members", "--filter", "zone=b", "--format", "json", "--api", api).stdout)["members"]
         self.assertEqual([m["name"] for m in chosen], ["a"])
-        self.assertRefused(call("members", "--filter", "=", api), 2, "filter")
+        self.assertRefused(call("members", "--filter", "=", "--api", api), 2, "filter")
 
     def test_a_member_is_explained_by_its_name_or_the_beginning_of_its_id(self):
         node = self.node("--name", "solo")
         for word in ("solo", node.id[:6]):
-            said = call("explain", word, f"127.0.0.1:{node.api}")
+            said = call("explain", word, "--api", f"127.0.0.1:{node.api}")
             self.assertTrue(said.stdout.startswith(f"solo ({node.id[:16]}) has been alive"), said)
-        self.assertRefused(call("explain", "nemo", f"127.0.0.1:{node.api}"), 2, "'nemo'")
+        self.assertRefused(call("explain", "nemo", "--api", f"127.0.0.1:{node.api}"), 2, "'nemo'")
 
     def test_a_loop_that_hangs_is_told_from_one_that_is_well(self):
         # The whole process is stopped, so nobody answers; afterwards it must be well again.

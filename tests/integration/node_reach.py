@@ -74,10 +74,10 @@ class Reach(Case):
         self.assertEqual((ask(other, "/health")[0], ask(other, "/health", "HEAD")), (200, (200, b"")))
         self.assertEqual(ask(other, "/ready", "HEAD"), (503, b""))
         self.assertIn("--network-key-file", " ".join(other.health()["troubles"]))
-        status = call("status", f"127.0.0.1:{other.api}")
+        status = call("status", "--api", f"127.0.0.1:{other.api}")
         self.assertEqual((status.returncode, json.loads(status.stdout)["name"]), (1, "other"))
         self.assertIn("is not ready", status.stderr)
-        self.assertEqual(call("status", f"127.0.0.1:{first.api}").returncode, 0)
+        self.assertEqual(call("status", "--api", f"127.0.0.1:{first.api}").returncode, 0)
 
     def test_a_node_with_another_network_name_is_not_ready_and_both_sides_say_why(self):
         self.mismatch("uses another network name", "--network", "elsewhere")

@@ -160,7 +160,9 @@ class Variables(Case):
         names = {program: set(re.findall(r"variable: (\w+)", self.run_program(program, *words, "--help").stdout))
                  for program, words in ((NODE, ["run"]), (REGISTRY, []), (DISCOVER, []))}  # fmt: skip
         self.assertTrue(all(names.values()), names)
-        for program, words in ((NODE, ["--open-network"]), (REGISTRY, ["--bind", "127.0.0.1"]), (DISCOVER, ["none"])):
+        # Without a secret, a registry takes the variable of a node's token for the former name of its secret.
+        registry = ["--bind", "127.0.0.1", "--secret-file", self.write("secret", "0123456789abcdef")]
+        for program, words in ((NODE, ["--open-network"]), (REGISTRY, registry), (DISCOVER, ["none"])):
             others = set.union(*names.values()) - names[program]
             ended = self.run_program(program, "--check", *words, **dict.fromkeys(others, "x"))
             self.assertEqual((ended.returncode, ended.stderr), (0, ""), program)
@@ -216,12 +218,12 @@ class Flags(Case):
     def test_lists_are_read_as_people_type_them(self):
         for words, lines in (
             (["--role", "worker, backup"], ['role = "worker"', 'role = "backup"']),
-            (["--role", "worker", "backup"], ['role = "worker"', 'role = "backup"']),
+            (["--role", "worker backup"], ['role = "worker"', 'role = "backup"']),
             (["--discover", "Static, mdns"], ['discover = "Static"', 'discover = "mdns"']),
             (["--advertise", "192.0.2.7, 192.0.2.8"], ['advertise = "192.0.2.7"', 'advertise = "192.0.2.8"']),
             (["--peers", "[2001:db8::7]:9100,[2001:db8::8]"], ['peers = "[2001:db8::7]:9100"', 'peers = "[2001:db8::8]"']),
             (["--label", 'note="a,b=c"'], ['label = "note=a,b=c"']),
-            (["--service", "sql", "5432", "web:80"], ['service = "sql=5432"', 'service = "web=80"']),
+            (["--service", "sql=5432 web=80"], ['service = "sql=5432"', 'service = "web=80"']),
         ):
             with self.subTest(words):
                 self.assertRead(self.check(NODE, "--open-network", *words), *lines)
@@ -239,6 +241,9 @@ class Flags(Case):
             (["--registry", "http://me:abab@db1:x"], ["--registry 'http://me:****@db1:x'"]),
             (["--peers", "db2,me:abab@db1"], ["--peers 'db2,me:****@db1'"]),
             (["--port", ""], ["--port: missing value"]),
+            (["--service", "sql:5432"], ["'sql=5432'", 'upgrade step "Old spellings"']),
+            (["--service", "sql", "5432"], ["unexpected argument '5432'"]),
+            (["--on-event", "true", "false"], ["--on-event 'true false'"]),
             (["--on-event", "message=/bin/sh", "./x.sh"], ["--on-event 'message=/bin/sh ./x.sh'"]),
         ):
             with self.subTest(words):
@@ -440,12 +445,13 @@ class Secrets(Case):
         self.assertTrue(done.wait(PATIENCE), asked)
         self.assertEqual(asked, {8000: None, 8050: "Bearer 0123456789abcdef"})
 
-    def test_the_secret_of_registries_has_a_name_of_its_own_and_the_variable_of_the_nodes_token_is_refused(self):
+    def test_the_former_names_of_the_secret_of_registries_are_refused(self):
         secret = self.write("secret", "0123456789abcdef\r\n")
         replica = ("--check", "--role", "secondary", "--root", "http://192.0.2.7:8000")
         for words, variables, refused in (
             (["--secret-file", secret], {}, False),
-            (["--token-file", secret], {}, False),
+            (["--token-file", secret], {}, True),
+            (["--config", self.write("registry.conf", f"token-file = {secret}\n")], {}, True),
             ([], {"PEERKIT_REGISTRY_SECRET_FILE": str(secret)}, False),
             ([], {"PEERKIT_REGISTRY_SECRET_FILE": str(secret), "PEERKIT_REGISTRY_TOKEN_FILE": "/of/a/node"}, False),
             ([], {"PEERKIT_REGISTRY_TOKEN_FILE": str(secret)}, True),
@@ -453,7 +459,7 @@ class Secrets(Case):
             with self.subTest(words=words, variables=variables):
                 ended = self.run_program(REGISTRY, *replica, *words, **variables)
                 self.assertEqual(ended.returncode, 2 if refused else 0, ended.stderr)
-                self.assertEqual("use PEERKIT_REGISTRY_SECRET_FILE" in ended.stderr, refused, ended.stderr)
+                self.assertEqual('upgrade step "Registry secret"' in ended.stderr, refused, ended.stderr)
                 self.assertNotIn("0123456789abcdef", ended.stdout + ended.stderr)
 
     def test_a_strategy_is_printed_without_its_token_and_password(self):

@@ -77,17 +77,17 @@ class Usage(unittest.TestCase):
             (["--role", "king"], "--role 'king'"),
             (["--role", "secondary"], "--root"),
             (["--root", "http://x"], "--role"),
-            (["--role", "secondary", "--root", "http://x"], "--token-file"),
+            (["--role", "secondary", "--root", "http://x"], "--secret-file"),
             (["--bind", "nowhere"], "--bind 'nowhere'"),
             (["--port", "70000"], "--port"),
-            (["--token-file", "/nonexistent"], "--token-file '/nonexistent'"),
+            (["--secret-file", "/nonexistent"], "--secret-file '/nonexistent'"),
             (["--snapshots", "/tmp"], "--db"),
             (["--restore", "/tmp/x"], "--db"),
             (["--heartbeat", "0"], "--heartbeat"),
             (["--public-name", "a_b?"], "--public-name 'a_b?'"),
             (["--trusted-proxy", "10.0.0.0/0"], "--trusted-proxy '10.0.0.0/0'"),
             (["--requests", "-1"], "--requests"),
-            (["--token-file", __file__, "--client-token-file", "/nonexistent"], "--token-file"),
+            (["--secret-file", __file__, "--client-token-file", "/nonexistent"], "--secret-file"),
         ]
         for words, phrase in wrong:
             with self.subTest(" ".join(words)):
@@ -231,7 +231,7 @@ class Limits(Case):
         file = self.scratch / "for-nodes"
         file.write_text("a token for all nodes".replace(" ", "-"))
         file.chmod(0o600)
-        one = self.registry("--client-token-file", file, "--token-file", self.token)
+        one = self.registry("--client-token-file", file, "--secret-file", self.token)
         node = self.node(1)
         self.assertRefused(node.register(one.port), 403, "unauthorized")
         self.assertRefused(node.register(one.port, Authorization="Bearer 0123456789abcdef"), 403, "unauthorized")

@@ -43,7 +43,7 @@ class Reader:
 
 class Cluster(Case):
     def root(self, *words, **more):
-        return self.registry("--token-file", self.token, *words, **more)
+        return self.registry("--secret-file", self.token, *words, **more)
 
     def converged(self, root, *replicas):
         def same():
@@ -274,7 +274,7 @@ class Cluster(Case):
         other = self.scratch / "other"
         other.write_text("another-token-of-16\n")
         other.chmod(0o600)
-        stranger = self.registry("--role", "secondary", "--root", f"http://127.0.0.1:{root.port}", "--token-file", other)
+        stranger = self.registry("--role", "secondary", "--root", f"http://127.0.0.1:{root.port}", "--secret-file", other)
         self.registered(1, root)
         got = self.node(2).register(stranger.port)
 

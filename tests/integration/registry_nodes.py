@@ -117,7 +117,7 @@ class Meeting(unittest.TestCase):
         return f"127.0.0.1:{port}"
 
     def registry(self, host, *words):
-        one = Registry("--bind", host, "--token-file", self.token, "--db", self.scratch / f"{host}.db", *words, port=8000)
+        one = Registry("--bind", host, "--secret-file", self.token, "--db", self.scratch / f"{host}.db", *words, port=8000)
         self.addCleanup(one.close)
         if one.port != 8000:
             self.skipTest(f"port 8000 of {host} is taken")

@@ -37,7 +37,7 @@ class Status(unittest.TestCase):
         with http.server.HTTPServer(("127.0.0.1", 0), SyncsOnce) as server:
             server.has_synced = False
             threading.Thread(target=server.serve_forever, daemon=True).start()
-            command = [PROGRAM, "status", f"127.0.0.1:{server.server_port}"]
+            command = [PROGRAM, "status", "--api", f"127.0.0.1:{server.server_port}"]
             run = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
             server.shutdown()
         self.assertEqual(run.returncode, 0, run.stderr)

@@ -44,7 +44,7 @@ class StrictSettings(NodeCase):
             (f"'PEERKIT_NETWORK=lab # 1' {NODE}", "part of the value?"),
             (f"{NODE} --label 'zone=a;rack=3'", "part of the value?"),
             (f"{NODE} --map 'sessions 3' --state-dir state", "use NAME=3"),
-            (f"{NODE} --on-event true false", "a separate value"),
+            (f"{NODE} --service 'sql 5432'", "use NAME=5432"),
             (f"{NODE} --on-event 'true | cat'", "this command is not run by a shell"),
             (f"{NODE} --on-query a=true --on-query a=false", "already has a handler"),
             (f"{NODE} --api-token-file token", "can be read by others"),

@@ -71,8 +71,9 @@ def tell_node(bin, d, name, ip, out, tmp):
 
 def tell_registry(bin, d, name, ip, out, tmp, *more):
     log = tmp / (name + ".log")
+    # Upgrade step "Registry secret": --secret-file.
     p, h = running([bin/"peerkit-registry", "--bind", ip, "--port", PORT, "--db", d/"registry.sqlite", "--network", "saved", "--name", "x",
-                    "--token-file", tmp/"s"/"token", *more], ip, PORT, log)
+                    "--secret-file", tmp/"s"/"token", *more], ip, PORT, log)
     out.append(f"== {name}")
     if p is None: out.append(f"  does not start: {h}"); out += ["  " + l for l in log.read_text().splitlines()]; return
     out.append(f"  {h['role']}, {h['nodes_known']} nodes, {h['queued']} writes queued, epoch {'new' if 'restored' in name else h['epoch']}, version {h['version']}")

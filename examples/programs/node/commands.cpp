@@ -64,12 +64,6 @@ void add_api(reader& all, api_target& api) {
         "PEERKIT_API_TOKEN_FILE";
 }
 
-/// Earlier releases took the address without a flag; newer commands have the flag only.
-void add_api_or_word(reader& all, api_target& api) {
-    add_api(all, api);
-    all.find("--api")->is_word = true;
-}
-
 void add_format(reader& all, bool& json, std::string help) {
     all.choice("--format", json, {{"text", false}, {"json", true}}, std::move(help));
 }
@@ -126,7 +120,7 @@ void add_status(reader& all, status_request& to) {
     all.choice("--format", to.format,
                {{"auto", status_format::usual}, {"text", status_format::text}, {"json", status_format::json}},
                "Plain text, or the JSON from GET /health; auto uses text on a terminal and JSON otherwise");
-    add_api_or_word(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_name(reader& all, std::string& name) {
@@ -150,7 +144,7 @@ void add_members(reader& all, member_request& to) {
              "Only members in these states: alive, suspect, dead, left");
     all.yes_no("--departed", to.departed, "Include members that died or left");
     add_format(all, to.json, "A table, or the JSON from GET /members");
-    add_api_or_word(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_services(reader& all, member_request& to) {
@@ -164,7 +158,7 @@ void add_services(reader& all, member_request& to) {
 
 void add_explanation(reader& all, member_choice& to) {
     add_member(all, to);
-    add_api_or_word(all, to.api);
+    add_api(all, to.api);
 }
 
 void add_monitor(reader& all, monitor_request& to) {

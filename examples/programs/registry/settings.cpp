@@ -16,6 +16,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <string_view>
@@ -45,8 +46,10 @@ environment variable shown beside them. Flags override variables, which override
 
 Exit status: 0 stopped by a signal; 1 runtime failure; 2 invalid flag, variable or file.)";
 
-/// Means the token that a node shows to registries; here it once was the name of the secret.
-constexpr std::string_view old_variable = "PEERKIT_REGISTRY_TOKEN_FILE";
+/// Its variable still holds the token that a node shows to registries.
+constexpr program_settings::removed_setting token_file{
+    "--token-file", "PEERKIT_REGISTRY_TOKEN_FILE",
+    "use --secret-file or PEERKIT_REGISTRY_SECRET_FILE; see upgrade step \"Registry secret\""};
 
 void add_state(program_settings::reader& all, settings& s) {
     constexpr double year = 31'536'000;
@@ -93,25 +96,17 @@ void add_limits(program_settings::reader& all, settings& s) {
 
 /// The secret of the registries, and the token of nodes.
 void read_secrets(settings& s, program_settings::reader const& given) {
-    std::string flag = "--secret-file";
-    if (s.secret_file.empty()) {
-        flag = "--token-file";
-        s.secret_file = s.token_file;
-        if (given.where(flag).ends_with(old_variable))
-            program_settings::refuse_mistake(
-                std::string{old_variable} +
-                " would make the nodes' token the secret that registries share; use PEERKIT_REGISTRY_SECRET_FILE");
-    } else if (!s.token_file.empty() && !given.where("--token-file").ends_with(old_variable)) { // may be for a node
-        refuse(given.where("--secret-file") + " and " + given.where("--token-file") +
-               ": are the same setting; give only one");
-    }
+    // Beside a secret, the variable is meant for a node. Without one, a root would lose its secret unnoticed.
+    std::string const variable{token_file.variable};
+    if (char const* const value = std::getenv(variable.c_str());
+        s.secret_file.empty() && value != nullptr && *value != 0)
+        refuse(given.explain_removed(variable));
     if (!s.secret_file.empty())
-        s.options.token = program_settings::read_secret(s.secret_file, given.where(flag));
+        s.options.token = program_settings::read_secret(s.secret_file, given.where("--secret-file"));
     else if (s.options.role != registry::registry_role::root)
         refuse(given.where("--role") + " " + std::string{to_string(s.options.role)} +
-               ": a replica needs its root's secret, --secret-file FILE (also "
-               "--token-file)");
-    for (auto const& [name, file] : {std::pair<std::string, std::string const&>{flag, s.secret_file},
+               ": a replica needs its root's secret, --secret-file FILE");
+    for (auto const& [name, file] : {std::pair<std::string, std::string const&>{"--secret-file", s.secret_file},
                                      {"--client-token-file", s.client_token_file}}) {
         if (std::string const found = program_settings::check_readers(file, given.where(name)); !found.empty())
             s.warnings.push_back(found);
@@ -119,7 +114,7 @@ void read_secrets(settings& s, program_settings::reader const& given) {
     if (s.client_token_file.empty()) return;
     s.options.client_token = program_settings::read_secret(s.client_token_file, given.where("--client-token-file"));
     if (s.options.client_token == s.options.token)
-        refuse(given.where("--client-token-file") + ": has the same content as " + given.where(flag) +
+        refuse(given.where("--client-token-file") + ": has the same content as " + given.where("--secret-file") +
                ", which nodes must not know");
 }
 
@@ -158,7 +153,7 @@ program_settings::command_line declare_settings(settings& s) {
         "A rendezvous server for nodes that cannot discover each other through multicast, overlay networks or DNS"};
     // Read by peerkit-node.
     made.other_variables = {"PEERKIT_REGISTRY_PROTOCOL", "PEERKIT_REGISTRY_CERT_FILE", "PEERKIT_REGISTRY_KEY_FILE",
-                            "PEERKIT_REGISTRY_ROOT_TOKEN_FILE"};
+                            "PEERKIT_REGISTRY_ROOT_TOKEN_FILE", std::string{token_file.variable}};
     program_settings::command& whole = made.add({.notes = notes});
     program_settings::reader& all = whole.settings;
     all.variables("PEERKIT_REGISTRY_");
@@ -174,7 +169,7 @@ program_settings::command_line declare_settings(settings& s) {
     all.text("--network", s.network, "NAME", "Name of the network whose nodes may register").variable =
         "PEERKIT_NETWORK";
     all.secret_file("--secret-file", s.secret_file, "File containing the secret shared by a root and its replicas");
-    all.secret_file("--token-file", s.token_file, "Former name of --secret-file");
+    all.removed = {token_file};
     all.secret_file("--client-token-file", s.client_token_file,
                     "File containing the token that every client must send (default: none)");
     all.path("--ca-file", s.ca_file, "FILE", "PEM file of CA certificates that a replica uses to verify its root");

@@ -31,7 +31,7 @@ struct settings {
     std::string network = "peerkit";
     std::string root;    ///< "http://host:port"; of replicas
     std::string ca_file; ///< of the root's certificate; empty: what the system trusts
-    std::string secret_file, token_file, client_token_file;
+    std::string secret_file, client_token_file;
     std::string database, restore, snapshots;
     std::chrono::seconds snapshot_interval{3600};
     std::size_t snapshots_kept = 24;

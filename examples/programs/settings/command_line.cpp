@@ -2,7 +2,6 @@
 // Cutting words, and writing --help.
 #include "command_line.hpp"
 
-#include <peerkit/core/command_words.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/flag_text.hpp>
@@ -24,13 +23,6 @@ using kind = setting::kind;
 /// "-5" and "-" are values.
 bool is_flag(std::string_view word) {
     return word.size() > 1 && word[0] == '-' && std::string_view{"0123456789."}.find(word[1]) == word.npos;
-}
-
-/// Whether a word after a value of --on-event or a similar flag can be another value: NAME=..., or a program.
-bool may_be_command(std::string const& word) {
-    if (word.find('=') != word.npos) return true;
-    auto const parts = peerkit::command_words(word);
-    return parts && !parts->empty() && process::try_program(parts->front()) == 0;
 }
 
 bool asks_for(std::string_view word, std::vector<std::string> const& words) {
@@ -168,8 +160,7 @@ std::vector<command_line::word> command_line::cut(std::vector<std::string> const
         }
         if (!flags || !is_flag(one)) {
             if (flags) refuse_dash(one);
-            bool const more = last != nullptr && last->what == kind::list;
-            all.push_back({one, more ? last : nullptr, more});
+            all.push_back({one});
             continue;
         }
         std::size_t const equals = one.find('=');
@@ -204,28 +195,14 @@ void command_line::refuse_dash(std::string const& one) const {
 }
 
 void command_line::take(std::vector<std::string> const& words) {
-    std::vector<word> all = cut(words);
+    std::vector<word> const all = cut(words);
     std::vector<setting*> free; // words without a flag go there, in this order
     for (setting& s : chosen_->settings.all()) {
         if (s.is_word && std::none_of(all.begin(), all.end(), [&](word const& w) { return w.of == &s; }))
             free.push_back(&s);
     }
-    // `peerkit-discover --server 127.0.0.1 'static peers=db1'`: the last word is the strategy. An address is none.
-    auto const last = std::find_if(all.rbegin(), all.rend(), [](word const& w) { return w.is_more; });
-    bool const flags_only = std::all_of(all.begin(), all.end(), [](word const& w) { return w.of != nullptr; });
-    if (!free.empty() && flags_only && last != all.rend()) {
-        auto const there = peerkit::endpoint::parse(last->text);
-        if (!there || there->is_host_name()) *last = {last->text};
-    }
     for (std::size_t i = 0; i < all.size(); ++i) {
         word const& one = all[i];
-        bool const has_form = one.is_more && (one.of->items == list_of::texts || one.of->items == list_of::labels);
-        if (has_form && !stands_alone(one.text, one.of->items)) {
-            if (one.of->items != list_of::texts || !may_be_command(one.text)) refuse_word(all, i);
-            chosen_->settings.mistakes.push_back(one.of->flag() + " " + guarded(one.text) +
-                                                 ": if this is an argument, quote the program together with its "
-                                                 "arguments; for a separate value, repeat the flag");
-        }
         setting* into = one.of;
         if (into == nullptr) {
             if (free.empty()) refuse_word(all, i);
@@ -249,7 +226,7 @@ void command_line::read_elsewhere() {
     if (setting const* const file = settings.find("--config"); file != nullptr && !file->values.empty()) {
         value const named = file->values.back();
         std::string const path = at_home(named.text);
-        settings.take_file(read_file(path, named.where), path, {program_, chosen_->name});
+        settings.take_file(read_file(path, named.where), path);
     }
     for (setting const& s : settings.all()) {
         if (s.is_needed && s.values.empty())
@@ -282,6 +259,7 @@ void command_line::refuse_flag(std::string const& one, setting const* before) co
         if (same && (known.command == "*" || known.command == chosen_->name))
             throw refusal{"unknown flag " + name + here + "; " + std::string{known.advice}};
     }
+    if (std::string const why = chosen_->settings.explain_removed(name); !why.empty()) throw refusal{why};
     std::vector<std::string> elsewhere;
     for (command const& other : commands_) {
         if (other.settings.find(name) != nullptr) elsewhere.push_back(other.name);
@@ -307,6 +285,10 @@ void command_line::refuse_word(std::vector<word> const& all, std::size_t at) con
     auto const is_named = [&one](command const& other) { return !other.name.empty() && other.name == one.text; };
     if (std::any_of(commands_.begin(), commands_.end(), is_named))
         throw refusal{what + " is a command and must come first: " + program_ + " " + one.text};
+    // The health checks of Compose projects from release 0.4 have this form.
+    if (chosen_->settings.find("--api") != nullptr && one.text.find(':') != std::string::npos &&
+        peerkit::endpoint::parse(one.text))
+        throw refusal{"unexpected argument " + what + "; name the node with --api; see upgrade step \"Old spellings\""};
     word const* const before = at == 0 ? nullptr : &all[at - 1];
     if (before == nullptr || (before->of != nullptr && before->of->what == kind::yes_no))
         throw refusal{"unexpected argument " + what + "; flags begin with --. Usage: " + usage(*chosen_)};

@@ -69,7 +69,6 @@ private:
     struct word {
         std::string text;
         setting* of = nullptr; ///< whose value it is; null: it has no flag
-        bool is_more = false;  ///< stands behind a value of a list, and may be another one
     };
 
     [[nodiscard]] bool has_commands() const { return !commands_.front().name.empty(); }

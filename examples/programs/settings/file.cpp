@@ -33,6 +33,8 @@ public:
         into = trimmed(without_comment(trimmed(text_.substr(at_, end - at_))));
         at_ = end + (text_.substr(end, 2) == "\r\n" ? 2 : 1);
         ++number_;
+        // Within a list, what follows would be taken for a value.
+        if (into.starts_with(';')) throw refusal{here() + ": a comment begins with '#', not with ';'"};
         return true;
     }
     [[nodiscard]] std::size_t number() const noexcept { return number_; }
@@ -156,14 +158,8 @@ int why_not_made(std::string const& path, bool directory) {
 std::vector<line> read_lines(std::string_view text, std::string const& path) {
     std::vector<line> all;
     line_reader lines{as_utf8(text, path), path};
-    std::string heading;
     for (std::string_view now; lines.next(now);) {
         if (now.empty()) continue;
-        if (now.starts_with('[') && now.ends_with(']')) {
-            while (now.starts_with('[') && now.ends_with(']')) now = now.substr(1, now.size() - 2);
-            heading = trimmed(now);
-            continue;
-        }
         line one;
         one.number = lines.number();
         std::size_t const equals = now.find('=');
@@ -172,7 +168,6 @@ std::vector<line> read_lines(std::string_view text, std::string const& path) {
         if (name.starts_with("export ") && one.has_value) name = trimmed(name.substr(7)); // a shell's
         if (is_quoted(name)) name = name.substr(1, name.size() - 2);
         one.name = name;
-        one.heading = heading;
         if (one.has_value) one.value = trimmed(now.substr(equals + 1));
         if (one.value.starts_with('[') && open_brackets(one.value) > 0) {
             std::string const begins = lines.here();

@@ -16,7 +16,6 @@ struct line {
     std::string value;     ///< as written, quotes included, without its comment; a list in brackets may span lines
     std::size_t number;    ///< of the line that it begins on, from 1
     bool has_value = true; ///< there is a '='
-    std::string heading{}; ///< "run" below the line [run]
 };
 
 /// Everything in the file. @param where what named the file, for the refusal: "--config"

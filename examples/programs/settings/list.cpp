@@ -79,16 +79,26 @@ std::string read_label(std::string_view text, list_of what, std::string const& w
     return key + "=" + std::string{value};
 }
 
-/// "sql=5432" of "sql:5432".
+/// Refuses "sql:5432", which would be a valid name, and so a service without a port.
 std::string read_service(std::string_view text, std::string const& where) {
-    std::string made = read_label(text, list_of::services, where);
-    std::size_t const end = std::min(made.find('='), made.size()), colon = made.rfind(':', end);
-    if (colon == made.npos || colon == 0 || colon + 1 == end) return made;
-    if (peerkit::parse_port(std::string_view{made}.substr(colon + 1, end - colon - 1))) made[colon] = '=';
-    return made;
+    std::string service = read_label(text, list_of::services, where);
+    std::string const name = service.substr(0, service.find('='));
+    std::size_t const colon = name.rfind(':');
+    if (colon == std::string::npos || colon == 0 || !peerkit::parse_port(name.substr(colon + 1))) return service;
+    service[colon] = '=';
+    refuse(where + " " + shown(text) + ": the port follows '=', as in " + shown(service) +
+           "; see upgrade step \"Old spellings\"");
 }
 
-std::vector<std::string_view> separated(std::string_view text, list_of what, bool in_file) {
+/// Whether a word behind a blank is a value of its own, not a part of the value in front of it.
+bool stands_alone(std::string_view word, list_of what) {
+    if (what == list_of::paths) return word.find_first_of("~.") == 0 || std::filesystem::path{word}.has_root_path();
+    if (what != list_of::labels && what != list_of::changes) return true;
+    std::size_t const equals = word.find('=');
+    return equals != word.npos && equals != 0;
+}
+
+std::vector<std::string_view> separated(std::string_view text, list_of what) {
     std::vector<std::string_view> parts = split(text, what == list_of::words ? ",;\r\n" : ",\r\n");
     if (what == list_of::changes) { // a comma in front of anything else is part of the value
         for (std::size_t i = parts.size(); i > 1; --i) {
@@ -108,9 +118,9 @@ std::vector<std::string_view> separated(std::string_view text, list_of what, boo
         // Of a service, INFO may have spaces, unless another NAME=PORT follows.
         bool const has_info =
             what == list_of::services && std::count(words[0].begin(), words[0].end(), '=') > 1 && !goes_on(part);
-        // "zone=a; rack=3" is not the labels "zone=a;" and "rack=3", except in files, which releases have read so.
-        bool const semicolon = !in_file && std::any_of(words.begin(), words.end() - 1,
-                                                       [](std::string_view word) { return word.ends_with(';'); });
+        // "zone=a; rack=3" is not the labels "zone=a;" and "rack=3".
+        bool const semicolon =
+            std::any_of(words.begin(), words.end() - 1, [](std::string_view word) { return word.ends_with(';'); });
         if (several && !has_info && !semicolon)
             all.insert(all.end(), words.begin(), words.end());
         else
@@ -121,23 +131,7 @@ std::vector<std::string_view> separated(std::string_view text, list_of what, boo
 
 } // namespace
 
-bool stands_alone(std::string_view word, list_of what) {
-    std::size_t const equals = word.find('=');
-    switch (what) {
-    case list_of::words:
-    case list_of::services:
-    case list_of::peers: return true;
-    case list_of::paths: return word.find_first_of("~.") == 0 || std::filesystem::path{word}.has_root_path();
-    case list_of::labels:
-    case list_of::changes: return equals != word.npos && equals != 0;
-    case list_of::texts: break;
-    }
-    // NAME=/PROGRAM and NAME=tcp:HOST:PORT; anything else could be an argument of the program before.
-    return equals != word.npos && equals != 0 && word.find_first_of(" \"'/:") > equals &&
-           word.find_first_of("/:", equals) != word.npos;
-}
-
-std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where, bool in_file) {
+std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where) {
     std::vector<std::string> all;
     if (what == list_of::texts) {
         for (std::string_view const line : split(text, line_ends)) {
@@ -147,7 +141,7 @@ std::vector<std::string> read_list(std::string_view text, list_of what, std::str
         }
         return all;
     }
-    for (std::string_view const part : separated(without_brackets(trimmed(text)), what, in_file)) {
+    for (std::string_view const part : separated(without_brackets(trimmed(text)), what)) {
         bool const one = what == list_of::labels || what == list_of::changes || what == list_of::services;
         if (one) {
             all.push_back(what == list_of::services ? read_service(part, where) : read_label(part, what, where));

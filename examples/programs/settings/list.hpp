@@ -16,7 +16,7 @@ enum class list_of : std::uint8_t {
     paths,    ///< files
     labels,   ///< KEY=VALUE; a comma is part of a VALUE in quotes, or of a KEY=VALUE in quotes
     changes,  ///< KEY=VALUE or KEY; a comma is part of a VALUE unless another KEY=VALUE follows
-    services, ///< NAME, NAME=PORT or NAME=PORT=INFO; also NAME:PORT and NAME PORT
+    services, ///< NAME, NAME=PORT or NAME=PORT=INFO
     peers,    ///< as `discovery::parse_peers` reads them, quotes included
     texts,    ///< commands and their like: only line ends separate them
 };
@@ -25,12 +25,8 @@ enum class list_of : std::uint8_t {
 /// count. Blanks separate where each word behind one is a value of its own. The list may stand in brackets; brackets
 /// around an IPv6 address belong to the address.
 /// @param where begins the sentence of a refusal: "--role"
-/// @param in_file whether the text is a line of a settings file
 /// @throws refusal
-std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where, bool in_file = false);
-
-/// Whether a word behind a blank is a value of its own, not a part of the value in front of it.
-bool stands_alone(std::string_view word, list_of what);
+std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where);
 
 } // namespace program_settings
 

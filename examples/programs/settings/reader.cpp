@@ -459,7 +459,7 @@ std::string reader::where(std::string_view flag, std::string_view text) const {
     return which != s->values.end() ? which->where : s->values.front().where;
 }
 
-void reader::take(setting& s, std::string_view text, std::string const& where, bool in_file) {
+void reader::take(setting& s, std::string_view text, std::string const& where) {
     text = trimmed(text);
     bool const any_bytes = s.what == kind::path || s.what == kind::secret_file;
     if (auto const bad = any_bytes ? std::nullopt : peerkit::find_invalid_utf8(text))
@@ -477,15 +477,10 @@ void reader::take(setting& s, std::string_view text, std::string const& where, b
         if (std::string plain = unquoted(text, where, s.what == kind::free); !plain.empty()) keep(std::move(plain));
         return;
     }
-    for (std::string& one : read_list(text, s.items, where, in_file)) {
+    for (std::string& one : read_list(text, s.items, where)) {
         if (one.empty()) continue;
-        // "sql 5432" is a service with its port.
-        bool const port = s.items == list_of::services && peerkit::parse_port(one);
-        if (port && !s.values.empty() && s.values.back().text.find('=') == one.npos) {
-            s.values.back().text += "=" + one;
-            continue;
-        }
-        if (port) mistakes.push_back(where + " " + shown(one) + ": is a port without a name; use NAME=" + one);
+        if (s.items == list_of::services && peerkit::parse_port(one))
+            mistakes.push_back(where + " " + shown(one) + ": is a port without a name; use NAME=" + one);
         keep(std::move(one));
     }
 }
@@ -611,7 +606,16 @@ void reader::look_for_typos(std::vector<std::string> const& environment, std::ve
     }
 }
 
+std::string reader::explain_removed(std::string const& name) const {
+    for (removed_setting const& old : removed) {
+        if (name == old.flag || name == old.flag.substr(2) || name == old.variable)
+            return name + " is no longer a setting of this program; " + std::string{old.advice};
+    }
+    return {};
+}
+
 std::string reader::explain_line(line const& one) const {
+    if (std::string why = explain_removed(one.name); !why.empty()) return why;
     std::vector<std::string> names;
     for (setting const& s : all_) {
         if (s.in_files && s.is_flag) names.push_back(s.name);
@@ -623,19 +627,12 @@ std::string reader::explain_line(line const& one) const {
            (meant.empty() ? "" : "; did you mean '" + joined(meant, "', '", "' or '") + "'?");
 }
 
-void reader::take_file(std::string_view text, std::string const& path, std::vector<std::string> const& headings) {
+void reader::take_file(std::string_view text, std::string const& path) {
     std::vector<setting const*> elsewhere; // flags and variables win over the whole file
     for (setting const& s : all_) {
         if (s.is_given()) elsewhere.push_back(&s);
     }
-    for (line const& one : read_lines(text, path)) {
-        std::string const heading = lower(one.heading);
-        if (!heading.empty() && heading != "default" && heading != "peerkit" &&
-            std::find(headings.begin(), headings.end(), heading) == headings.end())
-            throw refusal{path + ":" + std::to_string(one.number) + ": " + shown(one.name) + " is in the section [" +
-                          one.heading + "], which this program does not read; remove the section header"};
-        take_line(one, path, elsewhere);
-    }
+    for (line const& one : read_lines(text, path)) take_line(one, path, elsewhere);
 }
 
 void reader::take_line(line const& one, std::string const& path, std::vector<setting const*> const& elsewhere) {
@@ -656,7 +653,7 @@ void reader::take_line(line const& one, std::string const& path, std::vector<set
         throw refusal{where + " " + shown(written) +
                       ": is the ';' part of the value? If so, quote the value; a comment begins with '#'"};
     std::size_t const before = found->values.size();
-    take(*found, written, where, true);
+    take(*found, written, where);
     if (found->what == kind::list || before == 0 || found->values.size() == before) return;
     if (found->values.back().text != found->values.front().text)
         throw refusal{where + " " + shown(written) + ": " + found->values.front().where + " is " +

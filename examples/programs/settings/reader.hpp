@@ -89,6 +89,13 @@ struct setting {
     [[nodiscard]] std::string flag() const { return is_flag ? "--" + name : type; }
 };
 
+/// A documented setting of the previous release that is gone.
+struct removed_setting {
+    std::string_view flag;
+    std::string_view variable;
+    std::string_view advice; ///< names the replacement and the upgrade step
+};
+
 /// Declares settings and reads them. A flag wins over its variable, a variable over the file; an empty variable or line
 /// counts as not given, and an empty flag clears a setting, unless the setting `protects`. Each member that declares
 /// takes the flag, where to store the value, whose content is the default, and the words of --help; a name without
@@ -171,8 +178,7 @@ public:
     /// @param known       names of variables that something else reads
     void look_for_typos(std::vector<std::string> const& environment, std::vector<std::string> const& known);
     /// Every line of a setting that neither a flag nor a variable gave. @param path for messages
-    /// @param headings that may stand in the file, beside [default] and [peerkit]
-    void take_file(std::string_view text, std::string const& path, std::vector<std::string> const& headings = {});
+    void take_file(std::string_view text, std::string const& path);
     /// Checks and stores what was given. Refuses any `mistakes`, and with --strict any `warnings`.
     void finish();
     /// Whether --strict is on. Valid after `finish`.
@@ -193,6 +199,10 @@ public:
     [[nodiscard]] std::string named(std::string_view flag, std::string_view text) const {
         return where(flag, text) + " " + shown(text);
     }
+    /// The sentence that refuses a flag, a name in a file or a variable as `removed`; empty if it is none of those.
+    [[nodiscard]] std::string explain_removed(std::string const& name) const;
+    /// These are refused with their advice, as flags and in files.
+    std::vector<removed_setting> removed;
     /// Sentences for the user about harmless oddities.
     std::vector<std::string> warnings;
     /// Sentences about settings that could cause a wrong result, a loss or a leak.
@@ -215,7 +225,7 @@ private:
                             double most, bool whole, std::function<void(double)> store);
     setting& declare_choice(std::string flag, std::vector<std::string> names, std::string help,
                             std::function<void(std::size_t)> store);
-    void take(setting& s, std::string_view text, std::string const& where, bool in_file = false);
+    void take(setting& s, std::string_view text, std::string const& where);
     void take_empty_flag(setting& s);
     void take_line(line const& one, std::string const& path, std::vector<setting const*> const& elsewhere);
     /// The variables of the missing settings that `protect`, if they start with the same word as `name`, or if both

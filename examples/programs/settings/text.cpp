@@ -138,7 +138,6 @@ std::string unquoted(std::string_view text, std::string const& where, bool has_o
 }
 
 std::string_view without_comment(std::string_view line, bool apart) {
-    if (trimmed(line).starts_with(';')) return {};
     for (std::size_t i = 0; i < line.size(); ++i) {
         if (std::size_t const end = past_quotes(line, i); end != i)
             i = end - 1;

@@ -55,8 +55,7 @@ bool is_quoted(std::string_view text);
 /// @throws refusal if the text begins with a quote that does not enclose all of it, or with a typographic one
 std::string unquoted(std::string_view text, std::string const& where, bool has_options = false);
 
-/// The line without its comment. A '#' that stands first or behind a blank, outside of quotes, begins one; so does a
-/// ';' that stands first.
+/// The line without its comment. A '#' that stands first or behind a blank, outside of quotes, begins one.
 /// @param apart only a '#' between blanks counts. A shell has taken the quotes of PEERKIT_NETWORK="lab #1" away.
 std::string_view without_comment(std::string_view line, bool apart = false);
 

@@ -59,7 +59,7 @@ using texts = std::vector<std::string>;
 TEST_CASE("a node runs as an ordinary user, is checked, and publishes its API to its machine only") {
     compose_document const made{network(R"("discovery": "static", "nodes": [{}, {}])")};
     CHECK(made.at("/services/lab02/user") == R"("${PEERKIT_USER:-1000:1000}")");
-    CHECK(made.at("/services/lab02/healthcheck/test") == R"(["CMD","peerkit-node","status","127.0.0.1:8000"])");
+    CHECK(made.at("/services/lab02/healthcheck/test") == R"(["CMD","peerkit-node","status","--api","127.0.0.1:8000"])");
     CHECK(made.at("/services/lab02/ports") == R"(["127.0.0.1:8002:8000","9002:9000/udp","9002:9000/tcp"])");
 }
 
@@ -134,7 +134,7 @@ TEST_CASE("a node announces the published port of its API if it has the address 
     compose_document const made{far};
     CHECK(setting(far, "api-port") == texts{"8100"});
     CHECK(made.at("/services/lab01/ports/0") == R"("127.0.0.1:8100:8100")");
-    CHECK(made.at("/services/lab01/healthcheck/test/3") == R"("127.0.0.1:8100")");
+    CHECK(made.at("/services/lab01/healthcheck/test/4") == R"("127.0.0.1:8100")");
     CHECK(made.at("/services/lab01/environment/PEERKIT_API") == R"("127.0.0.1:8100")"); // for commands in the container
 }
 

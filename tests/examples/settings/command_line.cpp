@@ -62,12 +62,13 @@ TEST_CASE("the first command is meant where none is named") {
     CHECK(why_not({"lok"}) == "unknown command 'lok'; did you mean look?");
 }
 
-TEST_CASE("words after a value of a list belong to the list") {
+TEST_CASE("a list flag may be repeated, and takes one word each time") {
     sample s;
-    s.all.read({"--role", "a", "b", "--role=c,d", "e", "--json", "no", "--label", "zone=a", "rack=3"});
-    CHECK(s.roles == texts{"a", "b", "c", "d", "e"});
+    s.all.read({"--role", "a b", "--role=c,d", "--json", "no", "--label", "zone=a", "--label", "rack=3"});
+    CHECK(s.roles == texts{"a", "b", "c", "d"});
     CHECK(s.labels == texts{"zone=a", "rack=3"});
     CHECK_FALSE(s.json);
+    CHECK(why_not({"--role", "a", "b"}) == "unexpected argument 'b'; quote a value that contains spaces: --role 'a b'");
 }
 
 TEST_CASE("arguments of a program without quotes are refused with the quotes") {
@@ -77,12 +78,9 @@ TEST_CASE("arguments of a program without quotes are refused with the quotes") {
           std::string::npos);
     CHECK(why_not({"--label", "note=rack", "3"}).find("--label 'note=rack 3'") != std::string::npos);
     CHECK(why_not({"--name", "db", "1"}).find("--name 'db 1'") != std::string::npos);
-    sample s;
-    s.all.read({"--on-event", "up=/bin/true", "dead=/bin/false"});
-    CHECK(s.programs == texts{"up=/bin/true", "dead=/bin/false"});
 }
 
-TEST_CASE("the last word after a list is the strategy, unless the strategy is given or the word is an address") {
+TEST_CASE("a setting that may stand without its flag may stand anywhere") {
     for (texts const& words :
          {texts{"find", "--server", "127.0.0.1", "mdns x=1"}, texts{"find", "--server=127.0.0.1", "mdns x=1", "--json"},
           texts{"find", "mdns x=1", "--server", "127.0.0.1"},
@@ -92,12 +90,6 @@ TEST_CASE("the last word after a list is the strategy, unless the strategy is gi
         CHECK(s.strategy == "mdns x=1");
         CHECK(s.servers == texts{"127.0.0.1"});
     }
-    sample s;
-    s.all.read({"find", "--server", "127.0.0.1", "db1", "--strategy", "mdns"});
-    CHECK(s.servers == texts{"127.0.0.1", "db1"});
-    sample none;
-    none.all.read({"find", "--server", "127.0.0.1", "127.0.0.2"});
-    CHECK(none.strategy.empty());
     CHECK(why_not({"find", "static", "peers=a"}).find("'static peers=a'") != std::string::npos);
 }
 
@@ -110,6 +102,7 @@ TEST_CASE("words without flags are read in their order, and those behind -- as t
     CHECK(why_not({"look"}) == "MEMBER: is missing. Usage: example look MEMBER [TEXT] [FLAG...]");
     CHECK(why_not({"look", ""}) == "MEMBER: is empty");
     CHECK(why_not({"look", "a", "b", "c"}).starts_with("unexpected argument 'c'"));
+    CHECK(why_not({"look", "a", "b", "127.0.0.1:8000"}).find("name the node with --api") != std::string::npos);
 }
 
 TEST_CASE("a flag wins over its variable, which only the commands read that have it") {

@@ -43,7 +43,7 @@ TEST_CASE("a settings file gives the same whatever editor saved it") {
           "name\t=\tdb1\t\n\n\tnetwork=\"lab #1\"   ",
           "name\xc2\xa0=\xc2\xa0"
           "db1\nnetwork =\xc2\xa0\"lab #1\"\xc2\xa0\n",
-          "\"name\" = db1 # of the node\n; old\n[default]\nnetwork = \"lab #1\" # main\n"}) {
+          "\"name\" = db1 # of the node\n# old\nnetwork = \"lab #1\" # main\n"}) {
         CAPTURE(text);
         CHECK(pairs(text) == same);
     }
@@ -61,10 +61,14 @@ TEST_CASE("a list in brackets may span lines, and an address in brackets does no
     CHECK(why_not("name = a\nrole = [web,\n db\n") == "node.conf:2: role: the list has no closing ']'");
 }
 
-TEST_CASE("a line has its heading, and none of a shell's words") {
-    auto const lines = read_lines("[run]\nexport NAME=\"a\"\n", "node.conf");
+TEST_CASE("a line that begins with a semicolon is refused, even within a list") {
+    CHECK(why_not("; old\n") == "node.conf:1: a comment begins with '#', not with ';'");
+    CHECK(why_not("role = [web,\n ; db\n]") == "node.conf:2: a comment begins with '#', not with ';'");
+}
+
+TEST_CASE("a line has none of a shell's words") {
+    auto const lines = read_lines("export NAME=\"a\"\n", "node.conf");
     REQUIRE(lines.size() == 1);
-    CHECK(lines[0].heading == "run");
     CHECK(lines[0].name == "NAME");
     CHECK(lines[0].value == "\"a\"");
 }

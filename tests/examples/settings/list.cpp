@@ -68,22 +68,12 @@ TEST_CASE("a comma belongs to a changed label unless another one follows") {
     CHECK(read_list("zone,rack", list_of::changes, "LABEL") == texts{"zone", "rack"});
 }
 
-TEST_CASE("the port of a service stands behind '=' or ':'") {
-    CHECK(read_list("sql:5432, web=80=main site, a:b", list_of::services, "--service") ==
-          texts{"sql=5432", "web=80=main site", "a:b"});
-    CHECK(read_list("sql:5432=main", list_of::services, "--service") == texts{"sql=5432=main"});
-}
-
-TEST_CASE("a word alone is another program only if it names what it is for") {
-    CHECK(stands_alone("dead=/bin/true", list_of::texts));
-    CHECK(stands_alone("sql=tcp:127.0.0.1:5432", list_of::texts));
-    for (char const* const word : {"./notify.sh", "/x=y", "A=b", "a b=/c"})
-        CHECK_FALSE(stands_alone(word, list_of::texts));
-}
-
-TEST_CASE("a peer keeps its labels as they are written") {
-    CHECK(read_list("db1 note=\"rack 3, left\", 192.0.2.7", list_of::peers, "--peers") ==
-          texts{"db1 note=\"rack 3, left\"", "192.0.2.7"});
-    CHECK(read_list("\"db1 note=\\\"a, b\\\", 192.0.2.7\"", list_of::peers, "--peers") ==
-          texts{"db1 note=\"a, b\"", "192.0.2.7"});
+TEST_CASE("the port of a service follows '=', and one that follows ':' is refused") {
+    CHECK(read_list("sql=5432, web=80=main site:81, a:b", list_of::services, "--service") ==
+          texts{"sql=5432", "web=80=main site:81", "a:b"});
+    for (char const* const text : {"sql:5432", "web sql:5432", "sql:5432=main", "'sql:5432'"}) {
+        CAPTURE(text);
+        CHECK_THROWS_WITH(static_cast<void>(read_list(text, list_of::services, "--service")),
+                          doctest::Contains("as in 'sql=5432"));
+    }
 }

@@ -44,7 +44,7 @@ struct sample {
             return found == variables.end() ? nullptr : found->second.c_str();
         });
     }
-    void file(std::string_view text) { all.take_file(text, "node.conf", {"run"}); }
+    void file(std::string_view text) { all.take_file(text, "node.conf"); }
     void flag(char const* name, std::string_view text) { all.take_flag(*all.find(name), text); }
 };
 
@@ -108,6 +108,7 @@ TEST_CASE("a value that is a recognised mistake is refused, unless it is quoted"
     CHECK(of_flag("--key-file", "-").starts_with("--key-file '-': does not stand for standard input"));
     CHECK(of_flag("--service", "5432") ==
           "--service '5432': is a port without a name; use NAME=5432; see upgrade step \"Strict settings\"");
+    CHECK(of_flag("--service", "sql 5432").starts_with("--service '5432': is a port without a name"));
     CHECK(of_variable("PEERKIT_LABELS", "note=rack # 3").starts_with("PEERKIT_LABELS: is '# 3' part of the value?"));
     CHECK(of_flag("--network", "'lab # 1'") == "it was read");
     CHECK(of_flag("--key-file", "./-") == "it was read");
@@ -218,14 +219,14 @@ TEST_CASE("an empty line of a template changes nothing") {
     CHECK(of_file("port = 1\nport = ''\nport = 2\n") != "it was read");
 }
 
-TEST_CASE("a file of variables is a settings file, and so is one with the heading of the command") {
+TEST_CASE("a file of variables is a settings file, and one with sections is not") {
     sample s;
-    s.file("export PEERKIT_PORT=9100\nPEERKIT_NETWORK=\"lab\"\n[Run]\nrole = web\n[default]\nlevel = debug");
+    s.file("export PEERKIT_PORT=9100\nPEERKIT_NETWORK=\"lab\"\nrole = web\nlevel = debug");
     s.all.finish();
     CHECK(s.port == 9100);
     CHECK(s.network == "lab");
     CHECK(s.roles == texts{"web"});
-    CHECK(of_file("[registry]\nport = 1").find("in the section [registry]") != std::string::npos);
+    CHECK(of_file("[registry]\nport = 1").starts_with("node.conf:1: unknown setting '[registry]'"));
 }
 
 TEST_CASE("a number may have its unit") {
@@ -282,15 +283,6 @@ TEST_CASE("a list is stored as strategies have it, or as what a function makes o
     CHECK(networks[0].contains(peerkit::ip_address::v4(10, 1, 2, 3)));
     all.take_flag(*all.find("--only"), "10.0.0.0/40");
     CHECK_THROWS_WITH(all.finish(), doctest::Contains("--only '10.0.0.0/40'"));
-}
-
-TEST_CASE("a service and its port may be two words") {
-    sample s;
-    s.flag("--service", "sql");
-    s.flag("--service", "5432");
-    s.flag("--service", "web db:1");
-    s.all.finish();
-    CHECK(s.services == texts{"sql=5432", "web", "db=1"});
 }
 
 TEST_CASE("a secret in place of the file that should have it is not shown") {

@@ -78,7 +78,6 @@ TEST_CASE("of unknown text, nothing is shown that could be a token") {
 TEST_CASE("a comment begins after a space, outside of quotes") {
     CHECK(without_comment("lab # of site A") == "lab ");
     CHECK(without_comment("  # all of it").find('#') == std::string::npos);
-    CHECK(without_comment("; all of it").empty());
     CHECK(without_comment("color=#ff0000") == "color=#ff0000");
     CHECK(without_comment("  a#b") == "  a#b");
     CHECK(without_comment("note=\"rack #1\" # x") == "note=\"rack #1\" ");

@@ -42,7 +42,7 @@ class NodeApi(ApiCase):
 
 class RegistryApi(Case):
     def test_every_operation_works(self):
-        url = f"http://127.0.0.1:{self.registry('--token-file', self.token).port}"
+        url = f"http://127.0.0.1:{self.registry('--secret-file', self.token).port}"
         requests = successful_requests(self.scratch, "registry", url, self.token.read_text().strip(), SIGNER)
         description = yaml.safe_load((ROOT / "docs/registry_openapi.yaml").read_text())
         paths, components = description["paths"], description["components"]

@@ -224,7 +224,7 @@ class Case(unittest.TestCase):
 
     def replica(self, root, *words, role="secondary", **more):
         url = f"http://127.0.0.1:{root.port}"
-        return self.registry("--role", role, "--root", url, "--token-file", self.token, *words, **more)
+        return self.registry("--role", role, "--root", url, "--secret-file", self.token, *words, **more)
 
     def node(self, number, *words, **more):
         return Node(self.signer, number, *words, **more)

@@ -175,11 +175,9 @@ http_message send_or_refuse(api_target const& api, std::string const& method, st
 } // namespace
 
 void refuse_unsupported(std::string const& api, std::string_view reason) {
-    // These responses have no error code, so they are recognised by their wording in this and earlier releases.
+    // These responses have no error code, so they are recognised by their wording in this release and in 0.4.
     bool const lacks_route = reason.starts_with("there is no \"/");
-    bool const lacks_parameter =
-        reason.starts_with("unknown parameter ") || reason.starts_with("there is no parameter ");
-    if (!lacks_route && !lacks_parameter) return;
+    if (!lacks_route && !reason.starts_with("unknown parameter ")) return;
     if (lacks_route) {
         std::string_view const path = reason.substr(reason.find('/')), routes = reason.substr(reason.rfind('"'));
         if (routes.find(" /members") == routes.npos)

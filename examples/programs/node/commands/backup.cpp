@@ -141,11 +141,8 @@ peerkit::result<peerkit::data::backup_summary> open_input(peerkit::store::backup
     return contents;
 }
 
-/// Returns how many of the file's keys the map lacks; 0 on release 0.3, which cannot tell.
+/// Returns how many of the file's keys the map lacks.
 std::uint64_t count_missing(backup_request const& request, peerkit::store::backup_reader& file) {
-    node_answer const health{request.api, "/health"};
-    auto const maps = health.list("maps");
-    if (maps.empty() || maps.front()["evictions"].error() != simdjson::SUCCESS) return 0;
     checked(file.rewind(), request);
     std::uint64_t missing = 0;
     while (auto const frame = checked(file.next_frame(), request)) {

@@ -30,7 +30,7 @@ using simdjson::dom::element;
 /// Longer than a node tries.
 constexpr std::chrono::seconds timeout{15};
 
-/// Release 0.2 stripped these characters, and scripts may still leave them in.
+/// Keys are taken literally, and scripts often leave these characters in by accident.
 void warn_about_padding(std::string const& key) {
     if (program_settings::trimmed(key) == key && !program_settings::is_quoted(key)) return;
     program_settings::print_warnings(

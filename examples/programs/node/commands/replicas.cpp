@@ -37,11 +37,8 @@ std::map<std::string, replication_report> partitioned_maps(api_target const& api
     node_answer const health{api, "/health"};
     std::map<std::string, replication_report> maps;
     for (simdjson::dom::element const& map : health.list("maps")) {
-        if (text_of(map, "kind") != "partitioned") continue;
-        simdjson::dom::element state;
-        if (map["replication"].get(state) != simdjson::SUCCESS)
-            throw refusal{exit_failed, api.where + " runs a release without this command; upgrade it first"};
-        maps[text_of(map, "name")] = {texts_in(state, "absent")};
+        if (simdjson::dom::element state; map["replication"].get(state) == simdjson::SUCCESS)
+            maps[text_of(map, "name")] = {texts_in(state, "absent")};
     }
     return maps;
 }
@@ -74,16 +71,9 @@ drain_progress progress_of(node_answer const& health) {
 
 void start_drain(api_target const& node) {
     node_answer const health{node, "/health"};
-    for (simdjson::dom::element const& map : health.list("maps")) {
-        if (map["max_bytes"].error() != simdjson::SUCCESS) // release 0.2
-            throw refusal{exit_failed, node.where + " runs a release without this command; upgrade it first"};
-    }
     static_cast<void>(progress_of(health)); // before anything changes
-    for (simdjson::dom::element const& map : health.list("maps")) {
-        // Release 0.3, which counts no evictions, drains only partitioned maps.
-        if (text_of(map, "kind") == "partitioned" || map["evictions"].error() == simdjson::SUCCESS)
-            change(node, "POST", "/drain/" + escaped(text_of(map, "name")), {}, operation_timeout);
-    }
+    for (simdjson::dom::element const& map : health.list("maps"))
+        change(node, "POST", "/drain/" + escaped(text_of(map, "name")), {}, operation_timeout);
 }
 
 int cancel_drain(api_target const& node) {

@@ -44,7 +44,7 @@ struct readiness {
     std::string reasons{};
 };
 
-/// Asks once, because the answer can change between two requests. A node of the first release has no such route.
+/// Asks once, because the answer can change between two requests.
 readiness readiness_of(api_target const& api, node_answer const& health) {
     if (!health.ok()) return {};
     api_reply reply = ask(api, "/ready");
@@ -72,7 +72,7 @@ std::vector<std::string> dead_members(element const& health) {
     return lines;
 }
 
-/// Those of live members. A node of an earlier release lists none.
+/// Those of live members.
 std::vector<std::string> failing_services(api_target const& api) {
     std::vector<std::string> lines;
     simdjson::dom::parser parser;
@@ -122,12 +122,6 @@ void print_words(api_target const& api, node_answer const& health, readiness con
         problems.push_back("this node is overloaded and has stretched its timers " + std::to_string(factor) +
                            "x, so it detects failures more slowly; check its host for CPU starvation, swapping or a "
                            "saturated network");
-    }
-    for (element const& map : list_in(root, "maps")) {
-        // Only release 0.2 leaves this out of its troubles.
-        std::string const why = text_of(map, "trouble");
-        std::string const problem = "this node cannot store the map " + text_of(map, "name") + ": " + why;
-        if (!why.empty() && std::ranges::find(problems, problem) == problems.end()) problems.push_back(problem);
     }
     add_some(dead_members(root), "members --state dead", problems);
     add_some(failing_services(api), "services", problems);

@@ -289,7 +289,7 @@ private:
         };
         std::size_t const earlier_faults = faults_.size();
         each_text(all, "services", limits::services, [&](std::string const& text) {
-            // A settings file takes a bare number as the port of the service before it.
+            // The node would refuse a bare number as a port without a name.
             if (text.find_first_not_of("0123456789") == text.npos)
                 refuse(shown(text) + " has no service name; expected NAME, NAME=PORT or NAME=PORT=INFO");
             using program_settings::list_of;
