@@ -301,7 +301,7 @@ void serve(std::size_t nodes, std::size_t first, std::size_t count) {
             config.self.name = "n" + std::to_string(host);
             config.listen.address = ip_address::v4(127, 1, 0, static_cast<std::uint8_t>(host));
             config.listen.port = 7946;
-            if (host != 1) config.discovery = discovery::static_list::parse("127.1.0.1:7946").value();
+            if (host != 1) config.discovery = discovery::static_list::create("127.1.0.1:7946").value();
         });
         std::printf("%s ", ids.emplace_back(all.id_of(host - first).to_string()).c_str());
     }

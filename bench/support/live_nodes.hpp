@@ -51,7 +51,7 @@ using namespace std::chrono_literals;
     config.listen.address = ip_address::v4(127, 0, 0, 1);
     config.listen.port = 0;
     if (seed_port) {
-        auto peers = discovery::static_list::parse("127.0.0.1:" + std::to_string(*seed_port));
+        auto peers = discovery::static_list::create("127.0.0.1:" + std::to_string(*seed_port));
         require(peers.has_value(), "no list of peers");
         config.discovery = std::move(*peers);
     }

@@ -204,9 +204,9 @@ TEST_CASE("the exemplar of a discovery strategy fails with the driver's reason, 
 TEST_CASE("the composition looks in the tailnet, then elsewhere, and remembers") {
     discovery::tailscale_options once;
     once.tries = 1;
-    auto tailnet = discovery::tailscale::make(std::move(once));
+    auto tailnet = discovery::tailscale::create(std::move(once));
     auto names = discovery::dns_pattern::create({.pattern = "tw_node*.example.org"});
-    auto seeds = discovery::static_list::parse("192.0.2.7");
+    auto seeds = discovery::static_list::create("192.0.2.7");
     auto ours = discovery::name_pattern::parse("tw_node*");
     REQUIRE(tailnet);
     REQUIRE(names);

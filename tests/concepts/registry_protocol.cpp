@@ -106,7 +106,7 @@ static_assert(peerkit::registry::check_protocol<web_folder>());
 TEST_CASE("the least protocol finds nobody and makes nobody known") {
     using namespace peerkit;
     peerkit_test::registry_life life;
-    auto how = registry::client<least_protocol>::make({.integrated = true}, least_protocol::make());
+    auto how = registry::client<least_protocol>::create({.integrated = true}, least_protocol::make());
     REQUIRE(how);
     CHECK_FALSE(life.run_once(*how).answer);
     CHECK(life.leave(*how).answer);
@@ -129,7 +129,8 @@ TEST_CASE("nodes find each other through a folder of a web server") {
     peerkit_test::registry_life one{.number = 1}, two{.number = 2};
     one.servers["http://192.0.2.100:80"] = two.servers["http://192.0.2.100:80"] = server;
     registry::client_options const options{.registries = {"192.0.2.100"}, .integrated = false};
-    auto first = *registry::client<web_folder>::make(options), second = *registry::client<web_folder>::make(options);
+    auto first = *registry::client<web_folder>::create(options),
+         second = *registry::client<web_folder>::create(options);
     CHECK(one.run_once(first).answer->empty());
     CHECK(peerkit_test::names(two.run_once(second)) == std::vector<std::string>{"node1"});
     CHECK(peerkit_test::names(one.run_once(first)) == std::vector<std::string>{"node2"});

@@ -25,7 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     std::string_view const text{reinterpret_cast<char const*>(data), size};
 
     std::vector<discovery::refused_entry> refused;
-    auto list = discovery::static_list::parse(text, {}, &refused);
+    auto list = discovery::static_list::create(text, {}, &refused);
     for (discovery::refused_entry const& r : refused) require(text.substr(r.offset, r.text.size()) == r.text);
     if (!list) {
         bool const bad_entry = list.error() == discovery::discovery_error::bad_entry;
@@ -57,7 +57,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
         require(c.addresses.size() == 1 && c.addresses.front().port != 0);
         again.append(c.addresses.front().to_string()).append(" ");
     }
-    require(discovery::static_list::parse(again).has_value());
+    require(discovery::static_list::create(again).has_value());
 
     // The same text as a pattern is refused or matches itself, its wildcards read as letters.
     if (auto const pattern = discovery::name_pattern::parse(text)) {

@@ -23,9 +23,9 @@ TEST_CASE("with the umbrella alone a node finds another through a composed strat
     auto first = net::node::create(loop.get_executor(), configured("first"));
     REQUIRE(first);
     net::node_config config = configured("second");
-    auto listed = discovery::static_list::parse(first->local().to_string());
+    auto listed = discovery::static_list::create(first->local().to_string());
     REQUIRE(listed);
-    auto nobody = discovery::static_list::parse("");
+    auto nobody = discovery::static_list::create("");
     config.discovery = discovery::first_of{std::move(*nobody), std::move(*listed)};
     auto second = net::node::create(loop.get_executor(), std::move(config));
     REQUIRE(second);

@@ -13,10 +13,17 @@
 
 PEERKIT_BEGIN_NAMESPACE
 
-namespace detail {
-
-/// Splits as `command_words` does. @param single_quotes false: a single quote is a character like any other
-[[nodiscard]] inline std::optional<std::vector<std::string>> split_command(std::string_view text, bool single_quotes) {
+/// Splits a command line at its spaces, as a shell does.
+///
+/// Single or double quotes surround words with spaces. Within double quotes, a backslash stands before a double quote
+/// or a backslash that belongs to the word. No other character has a special meaning.
+/// @returns nothing if a quote is not closed, or if another character follows a backslash in double quotes
+///
+/// @par Example
+/// @code
+/// auto const words = command_words("sh -c 'exit 1'"); // {"sh", "-c", "exit 1"}
+/// @endcode
+[[nodiscard]] inline std::optional<std::vector<std::string>> command_words(std::string_view text) {
     constexpr std::string_view blanks = " \t\r\n";
     std::vector<std::string> words;
     bool open = false;
@@ -31,7 +38,7 @@ namespace detail {
         open = true;
         if (c == quote) {
             quote = '\0';
-        } else if (quote == '\0' && (c == '"' || (single_quotes && c == '\''))) {
+        } else if (quote == '\0' && (c == '"' || c == '\'')) {
             quote = c;
         } else if (quote == '"' && c == '\\') {
             if (++i == text.size() || (text[i] != '"' && text[i] != '\\')) return std::nullopt;
@@ -42,24 +49,6 @@ namespace detail {
     }
     if (quote != '\0') return std::nullopt;
     return words;
-}
-
-} // namespace detail
-
-/// Splits a command line at its spaces, as a shell does.
-///
-/// Single or double quotes surround words with spaces. Within double quotes, a backslash stands before a double quote
-/// or a backslash that belongs to the word. If a quote stays open, as in `notify it's down`, all single quotes belong
-/// to their words. No other character has a special meaning.
-/// @returns nothing if a double quote is not closed, or if another character follows a backslash in double quotes
-///
-/// @par Example
-/// @code
-/// auto const words = command_words("sh -c 'exit 1'"); // {"sh", "-c", "exit 1"}
-/// @endcode
-[[nodiscard]] inline std::optional<std::vector<std::string>> command_words(std::string_view text) {
-    if (auto words = detail::split_command(text, true)) return words;
-    return detail::split_command(text, false);
 }
 
 PEERKIT_END_NAMESPACE

@@ -12,8 +12,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -34,21 +32,16 @@ namespace discovery {
 /// log(self.is_me(ip_endpoint{ip_address::v4(10, 0, 0, 7), 9001})); // false
 /// @endcode
 struct own_identity {
-    std::vector<ip_address> addresses{};   ///< of all interfaces that the node listens on, loopback included
-    std::uint16_t port = 0;                ///< the gossip port; 0: not known, so that no address is taken for this node
-    std::vector<std::string> host_names{}; ///< ignored by discovery, because machines can share a name
-    node_id id{};                          ///< zero: not known
-    bool any_loopback = false;             ///< the node listens on all of 127.0.0.0/8
+    std::vector<ip_address> addresses{}; ///< of all interfaces that the node listens on, loopback included
+    std::uint16_t port = 0;              ///< the gossip port; 0: not known, so that no address is taken for this node
+    node_id id{};                        ///< zero: not known
+    bool any_loopback = false;           ///< the node listens on all of 127.0.0.0/8
 
-    /// Returns true if this address, host name or id is listed here. Host names are case-insensitive.
+    /// Returns true if this address or id is listed here.
     /// @{
     [[nodiscard]] PEERKIT_DECL bool is_me(ip_endpoint const& there) const noexcept;
-    [[nodiscard]] PEERKIT_DECL bool is_me(std::string_view host, std::uint16_t host_port) const noexcept;
     [[nodiscard]] bool is_me(node_id const& who) const noexcept { return id && who == id; }
     /// @}
-
-private:
-    [[nodiscard]] PEERKIT_DECL static bool same(std::string_view left, std::string_view right) noexcept;
 };
 
 /// Returns true if the address can belong to one host: it is not unspecified, multicast or broadcast.

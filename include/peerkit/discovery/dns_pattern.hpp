@@ -58,7 +58,6 @@ struct dns_pattern_options {
 /// What the last run of a `dns_pattern` did.
 struct dns_pattern_statistics {
     lookup_counts names{};            ///< without names that only a wildcard has answered
-    std::size_t skipped = 0;          ///< always 0
     std::size_t wildcard_dropped = 0; ///< names that only a wildcard has answered
     bool wildcard = false;            ///< DNS answers for names that do not exist
     bool stopped_early = false;       ///< `stop_after` names were found

@@ -52,7 +52,6 @@ struct dns_service_options {
 struct dns_service_statistics {
     std::size_t records = 0; ///< records used
     std::size_t refused = 0; ///< records with an invalid host or port, or above the limit
-    std::size_t skipped = 0; ///< always 0
     lookup_counts targets{}; ///< lookups of the hosts that the records name
     duration took{};
 };

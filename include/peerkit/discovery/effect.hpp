@@ -18,7 +18,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -150,18 +149,6 @@ struct wait_until {
     /// Set by `net::coroutine_strategy`: a node's driver runs this task, and the wait also ends with it.
     std::shared_ptr<net::detail::strategy_task> task{};
     [[nodiscard]] friend bool operator==(wait_until const&, wait_until const&) = default;
-
-    /// Returns `at`, the only part that a structured binding names: `auto [at] = wait`.
-    /// @{
-    template <std::size_t>
-    [[nodiscard]] time_point& get() noexcept {
-        return at;
-    }
-    template <std::size_t>
-    [[nodiscard]] time_point const& get() const noexcept {
-        return at;
-    }
-    /// @}
 };
 
 /// Sends a GET request over a Unix domain socket.
@@ -255,18 +242,6 @@ struct run_command {
     std::size_t max_bytes = default_document_limit; ///< limit for standard output
     std::vector<std::string> variables{};           ///< each "NAME=value"; set in the environment that it inherits
     [[nodiscard]] friend bool operator==(run_command const&, run_command const&) = default;
-
-    /// Returns one of the parts that a structured binding names: `auto [argv, timeout, max_bytes] = command`.
-    /// @{
-    template <std::size_t Index>
-    [[nodiscard]] auto& get() noexcept {
-        return std::get<Index>(std::tie(argv, timeout, max_bytes));
-    }
-    template <std::size_t Index>
-    [[nodiscard]] auto const& get() const noexcept {
-        return std::get<Index>(std::tie(argv, timeout, max_bytes));
-    }
-    /// @}
 };
 
 /// Reads a whole file.
@@ -387,17 +362,5 @@ using outcome =
 } // namespace discovery
 
 PEERKIT_END_NAMESPACE
-
-/// @cond
-template <>
-struct std::tuple_size<peerkit::discovery::wait_until> : std::integral_constant<std::size_t, 1> {};
-template <>
-struct std::tuple_element<0, peerkit::discovery::wait_until> : std::type_identity<peerkit::time_point> {};
-template <>
-struct std::tuple_size<peerkit::discovery::run_command> : std::integral_constant<std::size_t, 3> {};
-template <std::size_t Index>
-struct std::tuple_element<Index, peerkit::discovery::run_command>
-    : std::tuple_element<Index, std::tuple<std::vector<std::string>, peerkit::duration, std::size_t>> {};
-/// @endcond
 
 #endif

@@ -58,8 +58,6 @@ public:
     /// @par Errors
     /// `missing_option` without a service; `bad_option` with the name of an option that Kubernetes would not accept.
     [[nodiscard]] PEERKIT_DECL static result<kubernetes> create(kubernetes_options options);
-    /// An older name of `create`.
-    [[nodiscard]] PEERKIT_DECL static result<kubernetes> make(kubernetes_options options);
 
     /// Implements `DiscoveryStrategy`.
     /// @{

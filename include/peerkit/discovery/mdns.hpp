@@ -81,8 +81,6 @@ public:
     /// @par Errors
     /// `bad_option` with the name of the option: "service", "listen" or "instances".
     [[nodiscard]] PEERKIT_DECL static result<mdns> create(mdns_options options = {});
-    /// An older name of `create`.
-    [[nodiscard]] PEERKIT_DECL static result<mdns> make(mdns_options options = {});
 
     /// Implements `DiscoveryStrategy`.
     /// @{

@@ -59,8 +59,6 @@ public:
     /// @par Errors
     /// `bad_option` for a missing program, a timeout that is not positive, or a default port of 0.
     [[nodiscard]] PEERKIT_DECL static result<peers_command> create(peers_command_options options);
-    /// An older name of `create`.
-    [[nodiscard]] PEERKIT_DECL static result<peers_command> make(peers_command_options options);
 
     /// Implements `DiscoveryStrategy`.
     /// @{

@@ -50,8 +50,6 @@ public:
     /// @par Errors
     /// `bad_option` for a variable name that is empty or contains '=', or a default port of 0.
     [[nodiscard]] PEERKIT_DECL static result<peers_environment> create(peers_environment_options options);
-    /// An older name of `create`.
-    [[nodiscard]] PEERKIT_DECL static result<peers_environment> make(peers_environment_options options);
 
     /// Implements `DiscoveryStrategy`.
     /// @{

@@ -57,8 +57,6 @@ public:
     /// @par Errors
     /// `bad_option` for an empty path or a default port of 0.
     [[nodiscard]] PEERKIT_DECL static result<peers_file> create(peers_file_options options);
-    /// An older name of `create`.
-    [[nodiscard]] PEERKIT_DECL static result<peers_file> make(peers_file_options options);
 
     /// Implements `DiscoveryStrategy`.
     /// @{

@@ -79,7 +79,7 @@ public:
     /// Makes a table with `none`, `first_of` and `all_of`.
     PEERKIT_DECL provider_table();
 
-    /// Adds a provider. One with the name `kubernetes` replaces that of peerkit.
+    /// Adds a provider.
     ///
     /// @par Errors
     /// `duplicate_key` if the name exists, or a key occurs twice or is an option of all strategies, such as `timeout`;

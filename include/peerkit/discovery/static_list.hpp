@@ -65,14 +65,6 @@ public:
                                                                  static_list_options options = {},
                                                                  std::vector<refused_entry>* refused = nullptr);
     /// @}
-    /// Older names of `create`.
-    /// @{
-    [[nodiscard]] PEERKIT_DECL static result<static_list> parse(std::string_view text, static_list_options options = {},
-                                                                std::vector<refused_entry>* refused = nullptr);
-    [[nodiscard]] PEERKIT_DECL static result<static_list> from(std::vector<std::string> const& texts,
-                                                               static_list_options options = {},
-                                                               std::vector<refused_entry>* refused = nullptr);
-    /// @}
 
     /// Implements `DiscoveryStrategy`.
     /// @{

@@ -88,8 +88,6 @@ public:
     /// @par Errors
     /// `bad_option` with the name of the option: there is no source, or a port, time or number of tries is 0.
     [[nodiscard]] PEERKIT_DECL static result<tailscale> create(tailscale_options options);
-    /// An older name of `create`.
-    [[nodiscard]] PEERKIT_DECL static result<tailscale> make(tailscale_options options);
     /// Moves and destroys the strategy.
     /// @{
     PEERKIT_DECL tailscale(tailscale&&) noexcept;

@@ -20,14 +20,14 @@ namespace net {
 /// @param key_file becomes `node_config::key_file`. Not the key itself, because all users of a machine can read the
 ///                 arguments of a program.
 /// @param port     1 to 65535; 0 for any free port
-/// @param peers    as `discovery::static_list::parse` reads them, such as `10.0.0.1, db2:9100`; may be empty
+/// @param peers    as `discovery::static_list::create` reads them, such as `10.0.0.1, db2:9100`; may be empty
 /// @par Example
 /// @code
 /// auto config = net::read_config(argv[1], argv[2], argv[3]);
 /// if (!config) return log(config.error().message());
 /// @endcode
 /// @par Errors
-/// those of `parse_port` and `discovery::static_list::parse`. The key file is read when the node is made.
+/// those of `parse_port` and `discovery::static_list::create`. The key file is read when the node is made.
 [[nodiscard]] PEERKIT_DECL result<node_config> read_config(std::string_view key_file, std::string_view port,
                                                            std::string_view peers);
 

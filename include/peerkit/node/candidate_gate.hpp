@@ -29,7 +29,6 @@ namespace node {
 enum class drop_reason : std::uint8_t {
     own_id,      ///< the candidate has the identity of this node
     own_address, ///< this node listens there
-    own_name,    ///< no longer used: machines can share a host name
     unusable,    ///< unspecified, multicast or broadcast address, or port 0
     not_remote,  ///< a loopback or link-local address from a source on another machine
     ruled_out,   ///< the host's `dial_rule` does not allow the address
@@ -44,7 +43,6 @@ inline constexpr std::size_t drop_reason_count = static_cast<std::size_t>(drop_r
     switch (why) {
     case drop_reason::own_id: return "has the identity of this node";
     case drop_reason::own_address: return "is an address of this node";
-    case drop_reason::own_name: return "has a name of this machine";
     case drop_reason::unusable: return "cannot be dialled";
     case drop_reason::not_remote: return "is a loopback or link-local address from a remote source";
     case drop_reason::ruled_out: return "is blocked by the dial rule";

@@ -84,9 +84,6 @@ public:
         std::optional<wire::key_ids> wanted; ///< the keys that it should have; empty to query them only
     };
 
-    /// A typical restart time. Unused: the rotation waits for `options::patience`.
-    static constexpr duration time_to_restart = std::chrono::seconds{30};
-
     /// Starts a rotation.
     PEERKIT_DECL key_rotation(options const& config, time_point now);
     /// Constructs a placeholder, which coroutines that return a `key_rotation` require.

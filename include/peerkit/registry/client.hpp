@@ -86,10 +86,6 @@ public:
                                              {discovery::discovery_error::token_without_server, 0, "registries"});
         return client{std::move(options), std::move(protocol), std::move(*search)};
     }
-    /// An older name of `create`.
-    [[nodiscard]] static result<client> make(client_options options, Protocol protocol = Protocol{}) {
-        return create(std::move(options), std::move(protocol));
-    }
 
     /// Implements `DiscoveryStrategy`.
     /// @{

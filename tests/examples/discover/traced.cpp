@@ -17,7 +17,7 @@ namespace discovery = peerkit::discovery;
 using namespace std::chrono_literals;
 
 TEST_CASE("a run shows the peers whose names were slow, too") {
-    auto list = discovery::static_list::parse("192.0.2.1 slow.example");
+    auto list = discovery::static_list::create("192.0.2.1 slow.example");
     REQUIRE(list);
     discover_program::provider_log log;
     discover_program::traced traced{std::move(*list), log};
@@ -35,7 +35,7 @@ TEST_CASE("a run shows the peers whose names were slow, too") {
 }
 
 TEST_CASE("a name that has no answer at all is reported after it was waited for once") {
-    auto list = discovery::static_list::parse("192.0.2.1 dead.example");
+    auto list = discovery::static_list::create("192.0.2.1 dead.example");
     REQUIRE(list);
     discover_program::provider_log log;
     discover_program::traced traced{std::move(*list), log};

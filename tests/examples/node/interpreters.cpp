@@ -37,6 +37,10 @@ TEST_CASE("options and their values are not a script") {
         {"ruby -rjson x.rb", "node --require=x x.js", "php -f x.php", "deno run -A x.ts", "tclsh -encoding utf-8 x"});
 }
 
+TEST_CASE("a lone apostrophe in a command line does not hide an interpreter") {
+    refused({R"(sh -c "bash -s it\\'s")"});
+}
+
 TEST_CASE("standard input is not a script") {
     refused({"sh -", "sh -s x.sh", "bash -es -- x", "sh /dev/stdin", "python3 - x.py", "python3 -i x.py", "perl ''"});
     refused({"python3 -m code", "php -f /dev/fd/0", "deno run -"});

@@ -26,7 +26,7 @@ inline peerkit::net::node_config configure(int number, std::string const& peers 
     config.listen.address = peerkit::ip_address::v4(127, 0, 0, 1);
     config.listen.port = 0;
     config.tunables = peerkit::gossip::local();
-    config.discovery = peerkit::discovery::static_list::parse(peers).value();
+    config.discovery = peerkit::discovery::static_list::create(peers).value();
     return config;
 }
 

@@ -28,10 +28,6 @@ TEST_CASE("what a shell would expand stays as it is") {
 
 TEST_CASE("an open quote and an unknown escape are refused") {
     CHECK_FALSE(command_words("notify \"on call"));
+    CHECK_FALSE(command_words("notify it's down"));
     CHECK_FALSE(command_words(R"("a\nb")"));
-}
-
-TEST_CASE("single quotes belong to their words if one of them is not closed") {
-    CHECK(command_words("notify it's \"on call\"") == words{"notify", "it's", "on call"});
-    CHECK(command_words("say 'a b' it's") == words{"say", "'a", "b'", "it's"});
 }

@@ -33,7 +33,7 @@ candidate at(std::initializer_list<std::pair<std::string_view, std::uint16_t>> p
 }
 
 TEST_CASE("an address is this node only with this node's port") {
-    own_identity const me{.addresses = {ip("192.0.2.1"), ip("::1")}, .port = 9000, .host_names = {}, .id = {}};
+    own_identity const me{.addresses = {ip("192.0.2.1"), ip("::1")}, .port = 9000, .id = {}};
     CHECK(me.is_me(ip_endpoint{ip("192.0.2.1"), 9000}));
     CHECK(me.is_me(ip_endpoint{ip("::1"), 9000}));
     CHECK_FALSE(me.is_me(ip_endpoint{ip("192.0.2.1"), 9001}));
@@ -41,7 +41,7 @@ TEST_CASE("an address is this node only with this node's port") {
 }
 
 TEST_CASE("a node that listens on every address is found at each of 127.0.0.0/8") {
-    own_identity me{.addresses = {ip("127.0.0.1")}, .port = 9000, .host_names = {}, .id = {}};
+    own_identity me{.addresses = {ip("127.0.0.1")}, .port = 9000, .id = {}};
     CHECK_FALSE(me.is_me(ip_endpoint{ip("127.0.1.1"), 9000}));
     me.any_loopback = true;
     CHECK(me.is_me(ip_endpoint{ip("127.0.1.1"), 9000})); // the name of a Debian machine
@@ -49,18 +49,9 @@ TEST_CASE("a node that listens on every address is found at each of 127.0.0.0/8"
     CHECK_FALSE(me.is_me(ip_endpoint{ip("192.0.2.1"), 9000}));
 }
 
-TEST_CASE("a host name is compared without case and final dot, together with the port") {
-    own_identity const me{.addresses = {}, .port = 9000, .host_names = {"DB1.example.org"}, .id = {}};
-    CHECK(me.is_me("db1.EXAMPLE.org.", 9000));
-    CHECK_FALSE(me.is_me("db1.example.org", 9001));
-    CHECK_FALSE(me.is_me("db1.example.orgs", 9000));
-    CHECK_FALSE(me.is_me("", 9000));
-}
-
 TEST_CASE("a node that does not know its port takes nothing for itself") {
-    own_identity const me{.addresses = {ip("192.0.2.1")}, .port = 0, .host_names = {"db1"}, .id = {}};
+    own_identity const me{.addresses = {ip("192.0.2.1")}, .port = 0, .id = {}};
     CHECK_FALSE(me.is_me(ip_endpoint{ip("192.0.2.1"), 0}));
-    CHECK_FALSE(me.is_me("db1", 0));
 }
 
 TEST_CASE("a node without identity is not any other without identity") { CHECK_FALSE(own_identity{}.is_me(node_id{})); }
@@ -91,7 +82,7 @@ TEST_CASE("addresses are sorted into those of one node and those of another mach
 }
 
 TEST_CASE("this node is dropped by identity, and address by address") {
-    own_identity me{.addresses = {ip("192.0.2.1")}, .port = 9000, .host_names = {}, .id = {}};
+    own_identity me{.addresses = {ip("192.0.2.1")}, .port = 9000, .id = {}};
     me.id.bytes[0] = std::byte{7};
     std::vector<candidate> found{at({{"192.0.2.9", 9000}}, 7), at({{"192.0.2.1", 9000}}),
                                  at({{"192.0.2.1", 9000}, {"192.0.2.2", 9000}}), at({{"192.0.2.1", 9001}})};

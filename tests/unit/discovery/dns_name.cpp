@@ -177,8 +177,7 @@ TEST_CASE("one of several names that could not be told: somebody is an answer, n
 
 TEST_CASE("this node's addresses are left out, and one family can be had alone") {
     dns_zone const zone = pods();
-    dns_name not_me =
-        make({.self = {.addresses = {ip("10.1.0.7"), ip("fd00::3")}, .port = 9000, .host_names = {}, .id = {}}});
+    dns_name not_me = make({.self = {.addresses = {ip("10.1.0.7"), ip("fd00::3")}, .port = 9000, .id = {}}});
     CHECK(shown(run(not_me, zone.as_world())) == texts{service + " 10.1.0.3:9000"});
     dns_name v6 = make({.families = address_families::v6});
     run_report const report = run(v6, zone.as_world());

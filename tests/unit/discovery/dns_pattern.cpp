@@ -93,7 +93,6 @@ TEST_CASE("nodes 01, 02 and 07 are found although the others do not exist") {
     auto const& did = strategy.statistics();
     CHECK(did.names == discovery::lookup_counts{99, 3, 96, 0, 0, 0, 0});
     CHECK(did.took == report.took);
-    CHECK(did.skipped == 0);
     CHECK_FALSE(did.wildcard);
     CHECK_FALSE(did.stopped_early);
 }
@@ -122,7 +121,7 @@ TEST_CASE("the order is another one in each run, on each node and for each seed,
         dns_pattern strategy = make(std::move(options));
         return numbered(run(strategy, zone.as_world(), at));
     };
-    discovery::own_identity const other{.addresses = {ip("192.0.2.99")}, .port = 9000, .host_names = {}, .id = {}};
+    discovery::own_identity const other{.addresses = {ip("192.0.2.99")}, .port = 9000, .id = {}};
     texts const one = order({}, time_point{});
     CHECK(order({}, time_point{}) == one);
     CHECK_FALSE(order({.seed = 1}, time_point{}) == one);
@@ -308,7 +307,7 @@ TEST_CASE("answers of a wildcard and this node itself are not enough") {
     CHECK(patient.statistics().names.found == 3);
 
     dns_zone const few = small_zone();
-    discovery::own_identity const me{.addresses = {ip("192.0.2.1")}, .port = 9000, .host_names = {}, .id = {}};
+    discovery::own_identity const me{.addresses = {ip("192.0.2.1")}, .port = 9000, .id = {}};
     dns_pattern me_too = make({.stop_after = 3, .self = me});
     CHECK(shown(run(me_too, few.as_world())).size() == 2);
     CHECK_FALSE(me_too.statistics().stopped_early);
@@ -436,9 +435,9 @@ TEST_CASE("without looking for wildcards all names of one are one place") {
     CHECK(strategy.statistics().names.found == 99);
 }
 
-TEST_CASE("a name like this host's is looked up, and only the addresses of self are left out") {
+TEST_CASE("every name is looked up, and only the addresses of self are left out") {
     dns_zone const zone = small_zone();
-    discovery::own_identity me{.port = 9000, .host_names = {"TW_Node01", "tw_node02.example.org"}};
+    discovery::own_identity me{.port = 9000};
     dns_pattern by_name = make({.self = me});
     run_report const report = run(by_name, zone.as_world());
     CHECK(shown(report).size() == 3);

@@ -382,12 +382,12 @@ TEST_CASE("of too many records the most important ones are kept") {
     CHECK(report.notices[0].what.position() == 300);
 }
 
-TEST_CASE("a target with this host's name is looked up, and only the addresses of self are left out") {
+TEST_CASE("every target is looked up, and only the addresses of self are left out") {
     dns_zone const zone = three_hosts();
-    dns_service by_name = make({.self = {.addresses = {}, .port = 9001, .host_names = {"a.example.ORG"}, .id = {}}});
+    dns_service by_name = make({.self = {.addresses = {}, .port = 9001, .id = {}}});
     run_report const report = run(by_name, zone.as_world());
     CHECK(shown(report).size() == 3);
-    dns_service by_address = make({.self = {.addresses = {ip("192.0.2.2")}, .port = 9002, .host_names = {}, .id = {}}});
+    dns_service by_address = make({.self = {.addresses = {ip("192.0.2.2")}, .port = 9002, .id = {}}});
     CHECK(shown(run(by_address, zone.as_world()))[1] == "b.example.org [2001:db8::2]:9002");
     // Nobody but this node: an answer.
     dns_zone alone = three_hosts();

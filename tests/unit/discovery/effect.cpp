@@ -46,12 +46,3 @@ TEST_CASE("a header of a reply is found by its name, the first one if there are 
     CHECK(reply.header("x") == "1");
     CHECK(reply.header("retry-after").empty());
 }
-
-TEST_CASE("a structured binding of run_command has the three names of release 0.3") {
-    peerkit::discovery::run_command command{.argv = {"true"}, .max_bytes = 7};
-    auto& [argv, timeout, max_bytes] = command;
-    argv.emplace_back("x");
-    CHECK(command.argv.size() == 2);
-    CHECK(timeout == command.timeout);
-    CHECK(max_bytes == 7);
-}

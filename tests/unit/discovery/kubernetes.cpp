@@ -54,7 +54,7 @@ struct pod {
     }
 
     run_report run(discovery::kubernetes_options options = {.service = "peers"}) {
-        auto strategy = discovery::kubernetes::make(std::move(options)).value();
+        auto strategy = discovery::kubernetes::create(std::move(options)).value();
         return run(strategy);
     }
 };
@@ -92,7 +92,7 @@ TEST_CASE("a pod puts the IPv6 address of its API server in brackets") {
 
 TEST_CASE("a pod reads its token again in each run") {
     pod here;
-    auto strategy = discovery::kubernetes::make({.service = "peers"}).value();
+    auto strategy = discovery::kubernetes::create({.service = "peers"}).value();
     CHECK(authorization_in(here.run(strategy)) == "Bearer first");
     here.files[here.account + "/token"] = "second";
     CHECK(authorization_in(here.run(strategy)) == "Bearer second");
@@ -137,7 +137,7 @@ TEST_CASE("a pod sends no request until Retry-After has passed, and then runs ag
          {throttling{429, "8", 8s}, {503, "30", 30s}, {429, "99999", 10min}, {429, "soon", 0s}, {403, "8", 0s}}) {
         CAPTURE(example.status);
         auto strategy =
-            discovery::kubernetes::make({.service = "peers", .name_space = "lab", .server = "http://192.0.2.1:8001"})
+            discovery::kubernetes::create({.service = "peers", .name_space = "lab", .server = "http://192.0.2.1:8001"})
                 .value();
         auto const server = [&](discovery::effect const&, time_point) {
             return std::optional{reply{discovery::http_reply{example.status, "", {{"retry-after", example.header}}}}};
@@ -167,7 +167,7 @@ TEST_CASE("a pod warns of a port name that the service does not have") {
 TEST_CASE("a pod points to the ports of a service that lacks the default port name") {
     auto const run_with = [](std::string const& port) {
         auto strategy =
-            discovery::kubernetes::make({.service = "db", .name_space = "lab", .server = "http://192.0.2.1"}).value();
+            discovery::kubernetes::create({.service = "db", .name_space = "lab", .server = "http://192.0.2.1"}).value();
         std::string const body =
             R"({"kind":"EndpointSliceList","items":[{"endpoints":[{"addresses":["192.0.2.7"]}],"ports":[)" + port +
             "]}]}";
@@ -189,7 +189,7 @@ TEST_CASE("outside a pod, the strategy says what is missing") {
 
 TEST_CASE("the strategy refuses names that Kubernetes would not accept") {
     auto const field = [](discovery::kubernetes_options options) {
-        return std::string{discovery::kubernetes::make(std::move(options)).error().field()};
+        return std::string{discovery::kubernetes::create(std::move(options)).error().field()};
     };
     CHECK(field({}) == "service");
     CHECK(field({.service = "db.lab.svc"}) == "service");

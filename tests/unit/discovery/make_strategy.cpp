@@ -339,12 +339,11 @@ TEST_CASE("a long composition is made in one go") {
 
 } // namespace
 
-TEST_CASE("a provider that a program adds as kubernetes replaces that of peerkit") {
+TEST_CASE("a program cannot replace a built-in provider") {
     auto providers = discovery::standard_providers();
     discovery::provider own = *providers.find("environment");
     own.schema.name = "kubernetes";
-    REQUIRE(providers.add(std::move(own)));
-    CHECK(providers.make("kubernetes variable=PODS", {}).value().name() == "environment");
+    CHECK(providers.add(std::move(own)).error() == peerkit::core_error::duplicate_key);
 }
 
 TEST_CASE("the message says that an empty path is why a file is refused") {

@@ -40,7 +40,7 @@ peerkit_test::run_report run(mdns& strategy, discovery::outcome what) {
                              });
 }
 std::vector<candidate> candidates(std::vector<service_instance> heard, discovery::mdns_options options = {}) {
-    mdns strategy = mdns::make(std::move(options)).value();
+    mdns strategy = mdns::create(std::move(options)).value();
     auto report = run(strategy, discovery::service_instances{std::move(heard)});
     REQUIRE(report.answer);
     return *report.answer;
@@ -50,7 +50,7 @@ ip_address v6(std::string const& text) { return ip_address::parse(text).value();
 } // namespace
 
 TEST_CASE("the link is asked for the service, for a time, and no more than a number is taken") {
-    mdns strategy = mdns::make({.service = "_other._tcp", .listen = 3s, .max_instances = 2}).value();
+    mdns strategy = mdns::create({.service = "_other._tcp", .listen = 3s, .max_instances = 2}).value();
     auto const report = run(strategy, discovery::service_instances{{instance("a"), instance("b"), instance("c")}});
     REQUIRE(report.asked.size() == 1);
     CHECK(report.of<discovery::browse_services>().at(0) == discovery::browse_services{"_other._tcp", 3s, 2});
@@ -102,7 +102,7 @@ TEST_CASE("addresses that cannot be dialled are left out, and instances without 
                       ip_address::v4(224, 0, 0, 1)};
     bad.addresses = {v6("ff02::1")};
     no_port.port = 0;
-    mdns strategy = mdns::make().value();
+    mdns strategy = mdns::create().value();
     auto const report = run(strategy, discovery::service_instances{{good, bad, no_port}});
     REQUIRE(report.answer);
     REQUIRE(report.answer->size() == 1);
@@ -139,7 +139,7 @@ TEST_CASE("nodes that say that they belong to another network are left out") {
 
 TEST_CASE("nobody there is an answer, a link that cannot be asked is none") {
     CHECK(candidates({}).empty());
-    mdns strategy = mdns::make().value();
+    mdns strategy = mdns::create().value();
     auto report = run(strategy, error{discovery_error::unsupported});
     REQUIRE_FALSE(report.answer);
     CHECK(report.answer.error() == discovery_error::unsupported);
@@ -148,9 +148,9 @@ TEST_CASE("nobody there is an answer, a link that cannot be asked is none") {
 }
 
 TEST_CASE("options that cannot be are refused") {
-    CHECK(mdns::make({.service = "peerkit"}).error().field() == "service");
-    CHECK(mdns::make({.listen = 0s}).error().field() == "listen");
-    CHECK(mdns::make({.max_instances = 0}).error().field() == "instances");
+    CHECK(mdns::create({.service = "peerkit"}).error().field() == "service");
+    CHECK(mdns::create({.listen = 0s}).error().field() == "listen");
+    CHECK(mdns::create({.max_instances = 0}).error().field() == "instances");
 }
 
 TEST_CASE("what a node publishes of itself is what others read") {

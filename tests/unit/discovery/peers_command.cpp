@@ -30,7 +30,7 @@ using texts = std::vector<std::string>;
 
 peers_command command(discovery::peers_command_options options = {}) {
     if (options.argv.empty()) options.argv = {"list-peers"};
-    auto made = peers_command::make(std::move(options));
+    auto made = peers_command::create(std::move(options));
     REQUIRE(made);
     return std::move(*made);
 }
@@ -96,10 +96,10 @@ TEST_CASE("the last good list stays when the program fails, hangs, floods or pri
 }
 
 TEST_CASE("a command without a program, a timeout of nothing and a default port of 0 are bad options") {
-    CHECK(peers_command::make({}).error().field() == "command");
-    CHECK(peers_command::make({.argv = {"", "x"}}).error() == discovery_error::bad_option);
-    CHECK(peers_command::make({.argv = {"x"}, .timeout = 0s}).error().field() == "timeout");
-    CHECK(peers_command::make({.argv = {"x"}, .default_port = 0}).error().field() == "default port");
+    CHECK(peers_command::create({}).error().field() == "command");
+    CHECK(peers_command::create({.argv = {"", "x"}}).error() == discovery_error::bad_option);
+    CHECK(peers_command::create({.argv = {"x"}, .timeout = 0s}).error().field() == "timeout");
+    CHECK(peers_command::create({.argv = {"x"}, .default_port = 0}).error().field() == "default port");
 }
 
 TEST_CASE("an answer that was not asked for fails the run") {

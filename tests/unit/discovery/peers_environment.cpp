@@ -26,7 +26,7 @@ static_assert(discovery::check_strategy<peers_environment>());
 using texts = std::vector<std::string>;
 
 peers_environment variable(discovery::peers_environment_options options = {}) {
-    auto made = peers_environment::make(std::move(options));
+    auto made = peers_environment::create(std::move(options));
     REQUIRE(made);
     return std::move(*made);
 }
@@ -92,9 +92,9 @@ TEST_CASE("a driver that cannot read variables fails the run") {
 }
 
 TEST_CASE("a name that cannot be a variable and a default port of 0 are bad options") {
-    CHECK(peers_environment::make({.variable = ""}).error() == discovery_error::bad_option);
-    CHECK(peers_environment::make({.variable = "A=B"}).error().field() == "variable");
-    CHECK(peers_environment::make({.default_port = 0}).error().field() == "default port");
+    CHECK(peers_environment::create({.variable = ""}).error() == discovery_error::bad_option);
+    CHECK(peers_environment::create({.variable = "A=B"}).error().field() == "variable");
+    CHECK(peers_environment::create({.default_port = 0}).error().field() == "default port");
 }
 
 TEST_CASE("an answer that was not asked for fails the run") {

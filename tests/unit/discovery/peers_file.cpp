@@ -29,7 +29,7 @@ using texts = std::vector<std::string>;
 
 peers_file file_at(std::string path, discovery::peers_file_options options = {}) {
     options.path = std::move(path);
-    auto made = peers_file::make(std::move(options));
+    auto made = peers_file::create(std::move(options));
     REQUIRE(made);
     return std::move(*made);
 }
@@ -143,8 +143,8 @@ TEST_CASE("a blank file is taken as being written anew; a comment says that ther
 }
 
 TEST_CASE("options that cannot be meant are refused") {
-    CHECK(peers_file::make({}).error().field() == "path");
-    CHECK(peers_file::make({.path = "x", .default_port = 0}).error() == discovery_error::bad_option);
+    CHECK(peers_file::create({}).error().field() == "path");
+    CHECK(peers_file::create({.path = "x", .default_port = 0}).error() == discovery_error::bad_option);
 }
 
 TEST_CASE("an answer that was not asked for fails the run") {

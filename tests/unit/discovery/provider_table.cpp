@@ -147,7 +147,8 @@ TEST_CASE("filter and where keep what matches") {
     CHECK(found_by("letters path=abc where=letter==a") == texts{"a"});
     CHECK(found_by("letters path=abc where=letter:a") == texts{"a"});
     CHECK(found_by("letters path=abc where=letter=a|c") == texts{"a", "c"});
-    CHECK(found_by("letters path=a,,b where=\"file=a,,b\"").size() == 4); // not a filter, but a label with its value
+    CHECK(found_by("letters path=a,,b where=\"file='a,,b'\"").size() == 4);
+    CHECK(refused("letters path=a,,b where=\"file=a,,b\"").field() == "where");
     check(refused("letters path=x filter=a%b"), {discovery_error::bad_pattern, 23, "filter"});
     check(refused("letters path=x where=a%b=c"), {core_error::bad_character, 22, "where"});
     check(refused("letters path=x where==c"), {core_error::empty, 21, "where"});

@@ -42,7 +42,7 @@ ip_address ip(std::string_view text) {
     return *made;
 }
 static_list list_of(std::string_view text, static_list_options options = {}) {
-    auto made = static_list::parse(text, std::move(options));
+    auto made = static_list::create(text, std::move(options));
     REQUIRE(made);
     return std::move(*made);
 }
@@ -92,10 +92,10 @@ TEST_CASE("the default port can be another") {
 }
 
 TEST_CASE("a default port of 0 is a bad option") {
-    auto const made = static_list::parse("192.0.2.1", {.default_port = 0});
+    auto const made = static_list::create("192.0.2.1", {.default_port = 0});
     REQUIRE_FALSE(made);
     CHECK(made.error() == discovery_error::bad_option);
-    auto const from = static_list::from({"192.0.2.1"}, {.default_port = 0});
+    auto const from = static_list::create({"192.0.2.1"}, {.default_port = 0});
     REQUIRE_FALSE(from);
     CHECK(from.error() == discovery_error::bad_option);
 }
@@ -117,7 +117,7 @@ TEST_CASE("a candidate of a static list says where it comes from, and what the l
 
 TEST_CASE("every refused entry is named with its index, place and reason") {
     std::vector<refused_entry> refused;
-    auto const made = static_list::parse("192.0.2.1, db:99999 ok.example, [2001:db8::1, 0.0.0.0\n1.2.3", {}, &refused);
+    auto const made = static_list::create("192.0.2.1, db:99999 ok.example, [2001:db8::1, 0.0.0.0\n1.2.3", {}, &refused);
     REQUIRE_FALSE(made);
     CHECK(made.error() == discovery_error::bad_entry);
     CHECK(made.error().position() == 1);
@@ -148,17 +148,17 @@ TEST_CASE("an entry that may have been meant in another way is told with the fir
 }
 
 TEST_CASE("entries given as a list are one peer each") {
-    auto made = static_list::from({"192.0.2.1", "192.0.2.2:9001 zone=a"});
+    auto made = static_list::create({"192.0.2.1", "192.0.2.2:9001 zone=a"});
     REQUIRE(made);
     auto const report = run(*made, names{});
     CHECK(found_by(report) == texts{"192.0.2.1:9000", "192.0.2.2:9001"});
     CHECK(report.answer->at(1).labels.size() == 1);
-    auto const two_in_one = static_list::from({"192.0.2.9", "192.0.2.1 192.0.2.2"});
+    auto const two_in_one = static_list::create({"192.0.2.9", "192.0.2.1 192.0.2.2"});
     REQUIRE_FALSE(two_in_one);
     CHECK(two_in_one.error() == discovery_error::bad_entry);
     CHECK(two_in_one.error().position() == 1);
     std::vector<refused_entry> refused;
-    CHECK_FALSE(static_list::from({"ok", "", "x:0"}, {}, &refused));
+    CHECK_FALSE(static_list::create({"ok", "", "x:0"}, {}, &refused));
     REQUIRE(refused.size() == 2);
     CHECK(refused[0].index == 1);
     CHECK(refused[0].why == peerkit::core_error::empty);
@@ -167,12 +167,12 @@ TEST_CASE("entries given as a list are one peer each") {
 }
 
 TEST_CASE("a list longer than its limit is refused with its length") {
-    CHECK(static_list::parse("a b", {.max_entries = 2}));
-    auto const made = static_list::parse("a b c", {.max_entries = 2});
+    CHECK(static_list::create("a b", {.max_entries = 2}));
+    auto const made = static_list::create("a b c", {.max_entries = 2});
     REQUIRE_FALSE(made);
     CHECK(made.error() == discovery_error::too_large);
     CHECK(made.error().position() == 3);
-    auto const from = static_list::from({"a", "b", "c"}, {.max_entries = 2});
+    auto const from = static_list::create({"a", "b", "c"}, {.max_entries = 2});
     REQUIRE_FALSE(from);
     CHECK(from.error() == discovery_error::too_large);
     CHECK(from.error().position() == 3);

@@ -47,7 +47,7 @@ constexpr char const* running =
 constexpr char const* starting = R"({"BackendState":"Starting","Peer":{"a":{"TailscaleIPs":["100.64.0.2"]}}})";
 
 tailscale make(tailscale_options options) {
-    auto made = tailscale::make(std::move(options));
+    auto made = tailscale::create(std::move(options));
     REQUIRE(made);
     return std::move(*made);
 }
@@ -302,7 +302,7 @@ TEST_CASE("a file that is no status document ends the run at once, and the notic
         options.sockets.clear();
         options.commands.clear();
         options.file = "peers.txt";
-        auto strategy = discovery::tailscale::make(std::move(options));
+        auto strategy = discovery::tailscale::create(std::move(options));
         REQUIRE(strategy);
         auto const report = peerkit_test::run(
             *strategy, [&](discovery::effect const& wanted, peerkit::time_point) -> std::optional<peerkit_test::reply> {
@@ -620,7 +620,7 @@ TEST_CASE("answers that were not asked for fail the run") {
 
 TEST_CASE("options that cannot work are refused by name") {
     auto const refused = [](tailscale_options options) {
-        auto const made = tailscale::make(std::move(options));
+        auto const made = tailscale::create(std::move(options));
         REQUIRE_FALSE(made);
         CHECK(made.error() == discovery_error::bad_option);
         return std::string{made.error().field()};

@@ -54,7 +54,7 @@ private:
 
 node_config with_link(std::string name, std::shared_ptr<written_down> const& log) {
     node_config config = quick(std::move(name));
-    config.discovery = discovery::mdns::make().value();
+    config.discovery = discovery::mdns::create().value();
     config.link = [log](auto const&, auto const&) { return std::make_shared<fake_link>(log); };
     return config;
 }

@@ -26,7 +26,7 @@ node_config on_link(std::string name, std::uint16_t port, bool publish, std::str
     discovery::mdns_options options;
     options.listen = 200ms;
     options.network = network;
-    config.discovery = discovery::mdns::make(std::move(options)).value();
+    config.discovery = discovery::mdns::create(std::move(options)).value();
     net::mdns_presence how;
     how.publish = publish;
     how.network = std::move(network);

@@ -48,7 +48,7 @@ TEST_CASE("a node on the net that was recorded does the same again without a net
     auto one = net::create_recorded<net::node>(loop.get_executor(), config_of("one"), nullptr);
     REQUIRE(one);
     auto config = config_of("two");
-    config.discovery = discovery::static_list::parse(one->local().to_string()).value();
+    config.discovery = discovery::static_list::create(one->local().to_string()).value();
     auto two = net::create_recorded<net::node>(loop.get_executor(), std::move(config), &recorder);
     REQUIRE(two);
     REQUIRE(one->start());

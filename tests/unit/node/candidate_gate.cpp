@@ -52,7 +52,6 @@ TEST_CASE("an address of another machine passes, whoever named it") {
 TEST_CASE("this node is left out by identity and by any address that it has or announces, but never by name") {
     discovery::own_identity own;
     own.addresses = {*ip_address::parse("127.0.0.1"), *ip_address::parse("10.9.9.9")};
-    own.host_names = {"me.example.org"};
     auto const gate = gate_of({"10.0.0.1"}, own);
     auto c = from(provenance::static_list);
     CHECK(gate.why_not(c, at("10.0.0.1:9000")) == drop_reason::own_address);

@@ -666,7 +666,6 @@ TEST_CASE("a candidate follows its peer's new addresses") {
 TEST_CASE("the machine's own addresses and those that the dial rule forbids are not candidates") {
     auto o = node_options(quiet());
     o.own.addresses = {ip_address::v4(192, 168, 1, 7)};
-    o.own.host_names = {"me.example.org"};
     o.may_dial = [](ip_endpoint const& endpoint, provenance) { return endpoint.address != address_of(8).address; };
     node_stage s{o};
     candidate named = candidate_at(address_of(5));

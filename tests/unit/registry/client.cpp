@@ -35,7 +35,7 @@ static_assert(discovery::HasStrategyFarewell<client>);
 
 client made(client_options options) {
     options.seed = 7;
-    auto one = client::make(std::move(options));
+    auto one = client::create(std::move(options));
     REQUIRE(one);
     return std::move(*one);
 }
@@ -104,7 +104,7 @@ TEST_CASE("two clients started together do not stay together") {
         life.servers[first_url] = server.shared();
         client_options o = with({"10.0.0.1"});
         o.seed = seed;
-        client how = *client::make(o);
+        client how = *client::create(o);
         life.run_once(how);
         life.live(how, time_point{40s}, 1h);
         all.push_back(std::to_string(life.times_of("/renew").back().time_since_epoch().count()));
@@ -761,7 +761,7 @@ TEST_CASE("a list that is old is told once, and used") {
 
 TEST_CASE("options that make no sense are refused by name") {
     auto const field = [](client_options o) {
-        auto const one = client::make(std::move(o));
+        auto const one = client::create(std::move(o));
         return one ? std::string{} : std::string{one.error().field()};
     };
     CHECK(field({}) == "");

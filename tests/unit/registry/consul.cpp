@@ -137,7 +137,7 @@ private:
 constexpr char const* url = "http://127.0.0.1:8500";
 
 registry::client<consul> made(std::string domain = {}, std::string token = {}) {
-    auto one = registry::client<consul>::make(
+    auto one = registry::client<consul>::create(
         {.domain = std::move(domain), .registries = {"127.0.0.1"}, .token = std::move(token)});
     REQUIRE(one);
     return std::move(*one);
@@ -224,7 +224,7 @@ TEST_CASE("an announcement as large as can be comes through in parts") {
     for (int i = 0; i < 6; ++i) one.labels.push_back({"k" + std::to_string(i), std::string(120, 'v')});
     one.servers[url] = two.servers[url] = agent.shared();
     // The label of the registry in use would replace these; on this machine there is none to tell of.
-    auto first = registry::client<consul>::make({}, consul{});
+    auto first = registry::client<consul>::create({}, consul{});
     REQUIRE(first);
     auto const big = record_of(1, 1, one.labels);
     CHECK(big.size() > 800);
@@ -361,7 +361,7 @@ TEST_CASE("with TLS an agent is asked at port 8501 unless its address names anot
             return {discovery::http_reply{500, "No cluster leader", {}}, 1ms};
         };
     }
-    auto how = registry::client<consul>::make(
+    auto how = registry::client<consul>::create(
         {.registries = {"https://10.0.0.5", "https://10.0.0.6:8500", "10.0.0.7"}, .integrated = false});
     REQUIRE(how);
     life.run_once(*how);

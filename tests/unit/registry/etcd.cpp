@@ -180,7 +180,7 @@ private:
 constexpr char const* url = "http://10.0.0.1:2379";
 
 registry::client<etcd> made(registry::etcd_options options = {}, std::string domain = {}, std::string token = {}) {
-    auto one = registry::client<etcd>::make(
+    auto one = registry::client<etcd>::create(
         {.domain = std::move(domain), .registries = {"10.0.0.1"}, .integrated = false, .token = std::move(token)},
         etcd{std::move(options)});
     REQUIRE(one);
@@ -412,7 +412,7 @@ TEST_CASE("a member of the cluster that has no leader is passed over") {
     registry_life life;
     life.servers[url] = alone.shared();
     life.servers["http://10.0.0.2:2379"] = server.shared();
-    auto how = *registry::client<etcd>::make({.registries = {"10.0.0.1", "10.0.0.2"}, .integrated = false});
+    auto how = *registry::client<etcd>::create({.registries = {"10.0.0.1", "10.0.0.2"}, .integrated = false});
     life.run_once(how);
     CHECK(how.state() == enrollment_state::registered);
     CHECK(how.in_use() == "etcd://10.0.0.2:2379");

@@ -95,7 +95,7 @@ private:
 constexpr char const* url = "http://10.0.0.1:8000";
 
 registry::client<peerkit_http> made(std::string domain = "example.test") {
-    auto one = registry::client<peerkit_http>::make(
+    auto one = registry::client<peerkit_http>::create(
         {.domain = std::move(domain), .registries = {"10.0.0.1"}, .integrated = false});
     REQUIRE(one);
     return std::move(*one);
@@ -159,7 +159,7 @@ TEST_CASE("a registry of another network is left for one of the node's own, and 
     life.servers[second_url] = other.servers[url] = own.shared();
     auto neighbour = made();
     other.run_once(neighbour);
-    auto one = registry::client<peerkit_http>::make(
+    auto one = registry::client<peerkit_http>::create(
         {.domain = "example.test", .registries = {"10.0.0.1", "10.0.0.2"}, .integrated = false});
     REQUIRE(one);
     life.run_once(*one);
@@ -363,7 +363,7 @@ TEST_CASE("a change costs a registry with many nodes a few hundred bytes for eac
     std::vector<registry_life> lives(nodes);
     std::vector<registry::client<peerkit_http>> clients;
     for (std::uint8_t i = 0; i < nodes; ++i) {
-        auto one = registry::client<peerkit_http>::make(
+        auto one = registry::client<peerkit_http>::create(
             {.domain = "example.test", .registries = {"10.0.0.1"}, .integrated = false, .seed = i + 1U});
         REQUIRE(one);
         clients.push_back(std::move(*one));

@@ -28,7 +28,8 @@ void write_birth(byte_sink& out, gossip::tunables const& numbers = gossip::lan()
     to.put(std::vector<node::remembered_peer>{
         {{std::byte{5}}, discovery::provenance::dns, {ip_address::v4(10, 0, 0, 2), 9000}, -5}});
     to.put(description{.name = "db1"}, std::vector<ip_prefix>{{ip_address::v4(10, 0, 0, 1), 8}});
-    to.put(discovery::own_identity{{ip_address::v4(10, 0, 0, 1)}, 9000, {"db1"}, me});
+    // An `own_identity` with a host name, which the format still has room for.
+    to.put(std::vector{ip_address::v4(10, 0, 0, 1)}, std::uint16_t{9000}, std::vector<std::string>{"db1"}, me);
     to.numbers(numbers);
     to.numbers(node::discovery_schedule{});
 }
@@ -106,7 +107,7 @@ TEST_CASE("a dump is read as it was recorded") {
     CHECK(birth->remembered[0] ==
           node::remembered_peer{{std::byte{5}}, discovery::provenance::dns, {ip_address::v4(10, 0, 0, 2), 9000}, -5});
     CHECK(birth->self.name == "db1");
-    CHECK(birth->own.host_names == std::vector<std::string>{"db1"});
+    CHECK(birth->own.id == me);
     CHECK(birth->tunables.verdict_after == gossip::lan().verdict_after);
 }
 

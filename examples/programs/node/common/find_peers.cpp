@@ -43,7 +43,7 @@ void check_peers(discovery_settings const& d, reader const& given) {
     discovery::static_list_options options;
     options.default_port = d.port;
     std::vector<discovery::refused_entry> refused;
-    auto const list = discovery::static_list::parse(d.value_of("--peers"), std::move(options), &refused);
+    auto const list = discovery::static_list::create(d.value_of("--peers"), std::move(options), &refused);
     if (list) return;
     if (refused.empty()) refuse(given.where("--peers"), list.error());
     std::string sentence = given.where("--peers", refused.front().text) + ":";

@@ -308,6 +308,11 @@ bool inspect(arguments argv, command_list& children) {
     if (!is_wrapper(*program) && call.interactive) return true;
     if (call.command_line) {
         auto words = peerkit::command_words(*call.command_line);
+        if (!words) { // a shell accepts a lone apostrophe in a comment or after a backslash
+            std::string line{*call.command_line};
+            std::erase(line, '\'');
+            words = peerkit::command_words(line);
+        }
         if (!words || call.command_line->find('<') != npos) return false; // it has other input
         words->insert(words->end(), call.rest.begin(), call.rest.end());
         split_line(*words, children);

@@ -85,7 +85,10 @@ service read_service(value const& v) {
 
 std::vector<std::string> read_program(std::string_view text, std::string const& named, std::string* file_fault) {
     auto words = command_words(text);
-    if (!words) refuse(named + ": unterminated quote; within double quotes, write \\\" and \\\\ for \" and \\");
+    if (!words) {
+        refuse(named + ": unterminated quote; put a word with an apostrophe in double quotes, and within those write "
+                       "\\\" and \\\\ for \" and \\; see upgrade step \"Unclosed quotes and filters\"");
+    }
     if (words->empty() || words->front().empty()) refuse(named + ": missing program name");
     words->front() = program_settings::at_home(words->front());
     int const why = process::try_program(words->front());
@@ -95,9 +98,6 @@ std::vector<std::string> read_program(std::string_view text, std::string const& 
     if (words->size() == 1 && inner && inner->size() > 1 && process::try_program(inner->front()) == 0)
         return std::move(*inner);
     if (std::string whole{trimmed(text)}; words->size() > 1 && process::try_program(whole) == 0) return {whole};
-    // A path with an apostrophe, and another apostrophe further on.
-    if (auto plain = peerkit::detail::split_command(text, false); plain && process::try_program(plain->front()) == 0)
-        return std::move(*plain);
     std::string fault = named + ": cannot run " + program_settings::shown(words->front()) + ": " + std::strerror(why) +
                         "; give a path or a name in PATH, and quote the program together with its arguments";
     if (file_fault == nullptr) refuse(fault);

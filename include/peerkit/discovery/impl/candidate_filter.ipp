@@ -5,8 +5,6 @@
 
 #include <peerkit/discovery/candidate_filter.hpp>
 
-#include <peerkit/core/detail/ascii.hpp>
-
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
@@ -14,19 +12,6 @@ PEERKIT_DECL bool own_identity::is_me(ip_endpoint const& there) const noexcept {
     if (port == 0 || there.port != port) return false;
     if (any_loopback && there.address.is_loopback() && there.address.family() == ip_family::v4) return true;
     return std::find(addresses.begin(), addresses.end(), there.address) != addresses.end();
-}
-
-PEERKIT_DECL bool own_identity::is_me(std::string_view host, std::uint16_t host_port) const noexcept {
-    return port != 0 && host_port == port &&
-           std::any_of(host_names.begin(), host_names.end(), [host](std::string_view own) { return same(host, own); });
-}
-
-PEERKIT_DECL bool own_identity::same(std::string_view left, std::string_view right) noexcept {
-    if (left.ends_with('.')) left.remove_suffix(1);
-    if (right.ends_with('.')) right.remove_suffix(1);
-    using peerkit::detail::to_lower;
-    return !left.empty() && std::equal(left.begin(), left.end(), right.begin(), right.end(),
-                                       [](char a, char b) { return to_lower(a) == to_lower(b); });
 }
 
 PEERKIT_DECL std::size_t drop_self(std::vector<candidate>& found, own_identity const& me) {

@@ -47,8 +47,6 @@ PEERKIT_DECL result<kubernetes> kubernetes::create(kubernetes_options options) {
     return kubernetes{std::move(options)};
 }
 
-PEERKIT_DECL result<kubernetes> kubernetes::make(kubernetes_options options) { return create(std::move(options)); }
-
 PEERKIT_DECL step kubernetes::begin(time_point now) {
     constexpr std::size_t longest_file = 7000; // a token has to fit into a header
     if (now < retry_at_)

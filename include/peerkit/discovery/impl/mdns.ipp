@@ -40,8 +40,6 @@ PEERKIT_DECL result<mdns> mdns::create(mdns_options options) {
     return mdns{std::move(options)};
 }
 
-PEERKIT_DECL result<mdns> mdns::make(mdns_options options) { return create(std::move(options)); }
-
 PEERKIT_DECL step mdns::begin(time_point) {
     return step::ask(browse_services{options_.service, options_.listen, options_.max_instances});
 }

@@ -16,10 +16,6 @@ PEERKIT_DECL result<peers_command> peers_command::create(peers_command_options o
     return peers_command{std::move(options)};
 }
 
-PEERKIT_DECL result<peers_command> peers_command::make(peers_command_options options) {
-    return create(std::move(options));
-}
-
 PEERKIT_DECL step peers_command::begin(time_point) { return source_.ask(command_); }
 
 PEERKIT_DECL step peers_command::resume(ticket which, outcome got, time_point now) {

@@ -15,10 +15,6 @@ PEERKIT_DECL result<peers_environment> peers_environment::create(peers_environme
     return peers_environment{std::move(options)};
 }
 
-PEERKIT_DECL result<peers_environment> peers_environment::make(peers_environment_options options) {
-    return create(std::move(options));
-}
-
 PEERKIT_DECL step peers_environment::begin(time_point) { return source_.ask(read_environment{variable_}); }
 
 PEERKIT_DECL step peers_environment::resume(ticket which, outcome got, time_point now) {

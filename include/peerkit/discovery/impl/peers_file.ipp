@@ -14,8 +14,6 @@ PEERKIT_DECL result<peers_file> peers_file::create(peers_file_options options) {
     return peers_file{std::move(options)};
 }
 
-PEERKIT_DECL result<peers_file> peers_file::make(peers_file_options options) { return create(std::move(options)); }
-
 PEERKIT_DECL step peers_file::begin(time_point) {
     watched_ = false;
     return source_.ask(read_file{path_, max_bytes_});

@@ -23,9 +23,7 @@ PEERKIT_DECL provider_table::provider_table() {
 
 PEERKIT_DECL result<void> provider_table::add(provider one) {
     provider_schema const& schema = one.schema;
-    // Programs from before release 0.2.0 may add a strategy with this name themselves.
-    auto const is_replaceable = [](provider const& p) { return std::string_view{p.schema.name} == "kubernetes"; };
-    if (find(schema.name) != nullptr && !is_replaceable(one)) return fail(core_error::duplicate_key, 0, schema.name);
+    if (find(schema.name) != nullptr) return fail(core_error::duplicate_key, 0, schema.name);
     if (schema.is_list || (!one.make && schema.unsupported == nullptr)) {
         return fail(discovery_error::bad_option, 0, schema.name);
     }
@@ -34,7 +32,6 @@ PEERKIT_DECL result<void> provider_table::add(provider one) {
             return fail(core_error::duplicate_key, 0, key.name);
         }
     }
-    if (is_replaceable(one)) std::erase_if(providers_, is_replaceable);
     providers_.push_back(std::move(one));
     return {};
 }
@@ -249,16 +246,9 @@ PEERKIT_DECL result<any_strategy> provider_table::wrap(any_strategy made, provid
         made = filtered{std::move(made), by_name{std::move(*pattern)}};
     }
     if (options.has("where")) {
-        std::string const text = options.text("where");
-        std::size_t const equals = text.find('=');
-        if (auto keep = label_filter::parse(text)) {
-            made = filtered{std::move(made), by_labels{std::move(*keep)}};
-        } else if (equals != text.npos && check_name(text.substr(0, equals), limits::label_key, "where")) {
-            // Released strategies name one label, whose value may have any character.
-            made = filtered{std::move(made), by_label{text.substr(0, equals), text.substr(equals + 1)}};
-        } else {
-            return fail(options.place(keep.error(), "where", keep.error() != core_error::too_long));
-        }
+        auto keep = label_filter::parse(options.text("where"));
+        if (!keep) return fail(options.place(keep.error(), "where", keep.error() != core_error::too_long));
+        made = filtered{std::move(made), by_labels{std::move(*keep)}};
     }
     if (options.has("timeout")) made = with_timeout{std::move(made), options.duration_of("timeout", duration::max())};
     if (options.has("retry")) {

@@ -47,16 +47,6 @@ PEERKIT_DECL result<static_list> static_list::create(std::initializer_list<std::
     return create(std::vector<std::string>{peers}, std::move(options), refused);
 }
 
-PEERKIT_DECL result<static_list> static_list::parse(std::string_view text, static_list_options options,
-                                                    std::vector<refused_entry>* refused) {
-    return create(text, std::move(options), refused);
-}
-
-PEERKIT_DECL result<static_list> static_list::from(std::vector<std::string> const& texts, static_list_options options,
-                                                   std::vector<refused_entry>* refused) {
-    return create(texts, std::move(options), refused);
-}
-
 PEERKIT_DECL tl::unexpected<error> static_list::refuse(error const& why) noexcept {
     return detail::refuse(why == discovery_error::bad_option ? "static_list.default_port" : "static_list.peers", why);
 }

@@ -36,8 +36,6 @@ PEERKIT_DECL result<tailscale> tailscale::create(tailscale_options options) {
     return made;
 }
 
-PEERKIT_DECL result<tailscale> tailscale::make(tailscale_options options) { return create(std::move(options)); }
-
 PEERKIT_DECL step tailscale::begin(time_point now) {
     tried_ = 0;
     told_waiting_.clear();

@@ -49,7 +49,10 @@ void fields(maybe_const<ip_prefix> auto& v, auto&& f) { f(v.address, v.length); 
 void fields(maybe_const<typed_address> auto& v, auto&& f) { f(v.address, v.port, v.kind); }
 void fields(maybe_const<label> auto& v, auto&& f) { f(v.key, v.value); }
 void fields(maybe_const<service> auto& v, auto&& f) { f(v.name, v.port, v.info, v.health, v.version); }
-void fields(maybe_const<discovery::own_identity> auto& v, auto&& f) { f(v.addresses, v.port, v.host_names, v.id); }
+void fields(maybe_const<discovery::own_identity> auto& v, auto&& f) {
+    std::vector<std::string> host_names; // part of the format, but unused: written empty, and discarded when read
+    f(v.addresses, v.port, host_names, v.id);
+}
 void fields(maybe_const<remembered_peer> auto& v, auto&& f) {
     auto& [record, sources, last_endpoint, last_heard_ms] = v;
     f(record, sources, last_endpoint, last_heard_ms);

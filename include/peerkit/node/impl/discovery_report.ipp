@@ -53,8 +53,7 @@ inline constexpr std::size_t max_named = 3;
 [[nodiscard]] inline discovery_finding outcome_of(drop_reason why) {
     switch (why) {
     case drop_reason::own_id:
-    case drop_reason::own_address:
-    case drop_reason::own_name: return {.text = "this node itself", .cause = gossip::contact_error::is_this_node};
+    case drop_reason::own_address: return {.text = "this node itself", .cause = gossip::contact_error::is_this_node};
     case drop_reason::unusable: return {"dropped: not a unicast address with a port", "correct the entry"};
     case drop_reason::not_remote:
         return {"dropped: a loopback or link-local address from a remote source",

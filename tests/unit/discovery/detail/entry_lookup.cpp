@@ -128,8 +128,8 @@ TEST_CASE("a name that resolves to no unicast address does not resolve") {
     CHECK(last.answer().error() == discovery_error::unresolved);
 }
 
-TEST_CASE("a peer with this host's name is found") {
-    entry_lookup lookup = lookup_of("me.example", {.self = {.port = 9000, .host_names = {"me.example"}}});
+TEST_CASE("a peer on this node's port is found if its address is another") {
+    entry_lookup lookup = lookup_of("me.example", {.self = {.port = 9000}});
     REQUIRE(asked_by(lookup.begin({})) == texts{"me.example"});
     CHECK(found_by(lookup.resume(0, at({ip("192.0.2.1")}))) == texts{"192.0.2.1:9000"});
 }

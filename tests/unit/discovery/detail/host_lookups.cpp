@@ -320,7 +320,7 @@ TEST_CASE("candidates get labels, another name and a shorter time to live from t
 }
 
 TEST_CASE("the generator of a run depends on time, seed and node") {
-    discovery::own_identity one{.addresses = {ip("192.0.2.1")}, .port = 9000, .host_names = {"a"}, .id = {}};
+    discovery::own_identity one{.addresses = {ip("192.0.2.1")}, .port = 9000, .id = {}};
     auto const drawn = [](std::uint64_t seed, discovery::own_identity const& self, peerkit::duration at) {
         return discovery::rng_of_run(seed, self, time_point{at})();
     };

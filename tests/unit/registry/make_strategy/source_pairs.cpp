@@ -37,7 +37,7 @@ struct tailnet_source {
         options.sockets = {"mock.sock"};
         options.commands.clear();
         options.tries = tries;
-        return discovery::tailscale::make(std::move(options)).value();
+        return discovery::tailscale::create(std::move(options)).value();
     }
 };
 struct dns_source {
@@ -48,13 +48,13 @@ struct dns_source {
 struct static_source {
     static constexpr provenance kind = provenance::static_list;
     static constexpr char const* text = "static peers=seed.test";
-    static auto make() { return discovery::static_list::parse("seed.test").value(); }
+    static auto make() { return discovery::static_list::create("seed.test").value(); }
 };
 struct registry_source {
     static constexpr provenance kind = provenance::registry;
     static constexpr char const* text = "registry servers=192.0.2.100";
     static auto make() {
-        return registry::client<registry::peerkit_http>::make({.registries = {"192.0.2.100"}, .integrated = false})
+        return registry::client<registry::peerkit_http>::create({.registries = {"192.0.2.100"}, .integrated = false})
             .value();
     }
 };

@@ -143,8 +143,8 @@ TEST_CASE("composed strategies query simulated services in virtual time") {
     cluster.deploy<ledger>(2, {[](net::node_config& config, sim::node_index) { config.discovery = {}; }});
     sim::app_options options;
     options.configure = [](net::node_config& config, sim::node_index) {
-        config.discovery = discovery::all_of{discovery::static_list::parse("n0").value(),
-                                             discovery::static_list::parse("slow.test").value()};
+        config.discovery = discovery::all_of{discovery::static_list::create("n0").value(),
+                                             discovery::static_list::create("slow.test").value()};
     };
     options.services = [&](discovery::effect const& effect, sim::node_index) -> std::optional<sim::effect_reply> {
         auto const* const query = std::get_if<discovery::resolve_name>(&effect);

@@ -11,7 +11,7 @@ namespace net {
 PEERKIT_DECL result<node_config> read_config(std::string_view key_file, std::string_view port, std::string_view peers) {
     auto const parsed_port = parse_port(port);
     if (!parsed_port) return fail(parsed_port.error());
-    auto parsed_peers = discovery::static_list::parse(peers);
+    auto parsed_peers = discovery::static_list::create(peers);
     if (!parsed_peers) return fail(parsed_peers.error());
     node_config config;
     config.key_file = key_file;
