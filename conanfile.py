@@ -18,8 +18,8 @@ class PeerkitConan(ConanFile):
     topics = ("gossip", "swim", "membership", "discovery", "header-only")
     package_type = "header-library"
     settings = "os", "arch", "compiler", "build_type"
-    options = {"dns": [True, False], "http": [True, False], "lz4": [True, False], "sqlite": [True, False]}
-    default_options = {"dns": False, "http": False, "lz4": False, "sqlite": False}
+    options = {"dns": [True, False], "http": [True, False], "lz4": [True, False], "sqlite": [True, False], "yaml": [True, False]}
+    default_options = {"dns": False, "http": False, "lz4": False, "sqlite": False, "yaml": False}
     exports = "include/peerkit/detail/config.hpp"
     exports_sources = "CMakeLists.txt", "LICENSE", "cmake/*.cmake", "cmake/*.in", "include/*"
     no_copy_source = True
@@ -49,6 +49,8 @@ class PeerkitConan(ConanFile):
             self.requires("lz4/[>=1.9.3 <2]", transitive_headers=True, transitive_libs=True)  # tested: 1.9 to 1.10
         if self.options.sqlite:
             self.requires("sqlite3/[>=3.35 <4]", transitive_headers=True, transitive_libs=True)  # tested: 3.40 to 3.53
+        if self.options.yaml:
+            self.requires("libyaml/[>=0.2.5 <0.3]", transitive_headers=True, transitive_libs=True)  # tested: 0.2.5
 
     def validate(self):
         check_min_cppstd(self, 20)

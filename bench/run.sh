@@ -72,7 +72,7 @@ install_missing() {
     command -v dpkg-query >/dev/null || return 0
     local package missing=()
     for package in g++ cmake ninja-build pkg-config python3 libbenchmark-dev nlohmann-json3-dev libexpected-dev \
-        libsodium-dev libsimdjson-dev libasio-dev libc-ares-dev liblz4-dev libssl-dev libsqlite3-dev dnsmasq-base \
+        libsodium-dev libsimdjson-dev libasio-dev libc-ares-dev liblz4-dev libssl-dev libsqlite3-dev libyaml-dev dnsmasq-base \
         libgrpc++-dev libprotobuf-dev protobuf-compiler-grpc openssl iproute2 nftables nats-server libnats-dev \
         redis-server; do
         dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")

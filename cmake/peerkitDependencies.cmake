@@ -20,7 +20,7 @@
 
 # Lowest layer first: a component may only require components named before it.
 set(peerkit_components engine keys node strategies json_strategies mdns discovery cares_resolver http_client
-    core crypto json data net api dns http lz4 sqlite simnet peerkit)
+    core crypto json data net api dns http lz4 sqlite yaml simnet peerkit)
 
 set(peerkit_engine_requires)
 set(peerkit_engine_dependencies expected system)
@@ -76,7 +76,7 @@ set(peerkit_net_requires core crypto node mdns data)
 set(peerkit_net_dependencies asio)
 set(peerkit_net_sources peerkit/src/net.cpp)
 
-# These six are not part of peerkit::peerkit.
+# These seven are not part of peerkit::peerkit.
 set(peerkit_api_requires core crypto net)
 set(peerkit_api_dependencies)
 set(peerkit_api_sources peerkit/src/api.cpp)
@@ -93,6 +93,10 @@ set(peerkit_lz4_dependencies lz4)
 set(peerkit_sqlite_requires core)
 set(peerkit_sqlite_dependencies sqlite3)
 set(peerkit_sqlite_sources peerkit/src/sqlite.cpp)
+
+set(peerkit_yaml_requires core)
+set(peerkit_yaml_dependencies yaml)
+set(peerkit_yaml_sources peerkit/src/yaml.cpp)
 
 set(peerkit_simnet_requires core crypto net)
 set(peerkit_simnet_dependencies)
@@ -111,6 +115,7 @@ set(peerkit_cares_title "c-ares (ares.h)")
 set(peerkit_openssl_title "OpenSSL (openssl/ssl.h), or PEERKIT_HTTPS=OFF")
 set(peerkit_lz4_title "LZ4 (lz4.h)")
 set(peerkit_sqlite3_title "SQLite (sqlite3.h)")
+set(peerkit_yaml_title "libyaml (yaml.h)")
 
 # Wraps the first of the given targets that exists as peerkit::dep_<name>.
 macro(_peerkit_adopt name)
@@ -297,6 +302,15 @@ macro(_peerkit_find_sqlite3)
     _peerkit_adopt(sqlite3 unofficial::sqlite3::sqlite3 SQLite3::SQLite3 SQLite::SQLite3)
     _peerkit_pkg_config(sqlite3 sqlite3)
     _peerkit_adopt_header(sqlite3 sqlite3.h sqlite3)
+endmacro()
+
+macro(_peerkit_find_yaml)
+    if(NOT TARGET yaml)
+        find_package(yaml CONFIG QUIET)
+    endif()
+    _peerkit_adopt(yaml yaml)
+    _peerkit_pkg_config(yaml yaml-0.1)
+    _peerkit_adopt_header(yaml yaml.h yaml)
 endmacro()
 
 # The version of the Asio that was found, read from its header; empty where the header cannot be seen.

@@ -27,9 +27,10 @@ peerkit_assign_headers(peerkit
 # Applications in the simulator.
 peerkit_assign_headers(simnet testing.hpp simnet/*)
 
-# SQLite, LZ4, OpenSSL and c-ares.
+# SQLite, LZ4, libyaml, OpenSSL and c-ares.
 peerkit_assign_headers(sqlite store/registry_database.hpp store/registry_snapshot.hpp store/sqlite_*)
 peerkit_assign_headers(lz4 wire/lz4.hpp)
+peerkit_assign_headers(yaml discovery/peers_yaml.hpp discovery/detail/yaml_document.hpp)
 peerkit_assign_headers(http net/http_client.hpp net/detail/http/http_client_* net/impl/http/tls_stream.hpp)
 peerkit_assign_headers(dns net/cares_resolver.hpp net/detail/discovery/cares_*)
 

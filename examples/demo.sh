@@ -76,11 +76,11 @@ install_missing() {
 
 if [ -z "$is_built" ]; then
     if [ -n "$keep" ]; then
-        option=--node target=peerkit_node name=peerkit-node library=libssl-dev
+        option=--node target=peerkit_node name=peerkit-node libraries=(libssl-dev libyaml-dev)
     else
-        option=--example target=example_composed_node name=composed_node library=libc-ares-dev
+        option=--example target=example_composed_node name=composed_node libraries=(libc-ares-dev)
     fi
-    install_missing $library
+    install_missing "${libraries[@]}"
     echo "building $name in $build"
     read -ra more <<<"${CMAKE_ARGUMENTS:-}"
     # Five idle nodes need no optimisation, and a unity build parses the headers once per target instead of once per file.

@@ -14,6 +14,9 @@
 #if CONSUMER_HAS_SQLITE
 #    include <peerkit/store/sqlite_connection.hpp>
 #endif
+#if CONSUMER_HAS_YAML
+#    include <peerkit/discovery/peers_yaml.hpp>
+#endif
 
 #include <array>
 #include <asio/io_context.hpp>
@@ -43,6 +46,9 @@ int main() {
 #endif
 #if CONSUMER_HAS_SQLITE
     if (!peerkit::store::sqlite_connection::open(":memory:")) return 1;
+#endif
+#if CONSUMER_HAS_YAML
+    if (!peerkit::discovery::libyaml("[db1]", {})) return 1;
 #endif
     return ready.value() >= 0 && loop.run() == 0 && address && address->port() == 9100 ? 0 : 1;
 }

@@ -193,7 +193,7 @@ add_unit_tests(net LAYERS net sys concepts COMPONENTS ${net_components} BATCHES
     "^unit/(net/(detail/node/|node|key_change|entry_watch|event_)|[^/]*$)"
     "^concepts/|^unit/net/(message|async_|recorded_node|coroutine_strategy|discovery_driver)")
 add_unit_tests(data LAYERS data simnet COMPONENTS ${pure_components} simnet)
-add_unit_tests(discovery LAYERS discovery COMPONENTS ${pure_components})
+add_unit_tests(discovery LAYERS discovery COMPONENTS ${pure_components} yaml)
 add_unit_tests(registry LAYERS registry COMPONENTS ${pure_components})
 add_unit_tests(gossip LAYERS gossip node trust COMPONENTS ${pure_components})
 add_unit_tests(core LAYERS detail core wire crypto membership store COMPONENTS ${pure_components} sqlite)

@@ -23,7 +23,7 @@ suite=${PEERKIT_NEWEST_SUITE:-sid}
 . "$(dirname "${BASH_SOURCE[0]}")/run/debian.sh"
 source=$(debian_source deb "$suite")
 packages=(
-    libasio-dev libsodium-dev libsimdjson-dev libc-ares-dev liblz4-dev libsqlite3-dev libexpected-dev
+    libasio-dev libsodium-dev libsimdjson-dev libc-ares-dev liblz4-dev libsqlite3-dev libyaml-dev libexpected-dev
     libssl-dev doctest-dev g++ cmake ninja-build python3
 )
 

@@ -60,7 +60,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-      - run: brew install ninja asio libsodium simdjson tl-expected doctest lz4 c-ares
+      - run: brew install ninja asio libsodium simdjson tl-expected doctest lz4 c-ares libyaml
       - run: tests/run.sh native
 
   # The real compiler takes the place of the job msvc.
@@ -70,6 +70,6 @@ jobs:
     steps:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
-      - run: vcpkg install --classic --triplet x64-windows asio libsodium simdjson tl-expected doctest lz4 c-ares sqlite3
+      - run: vcpkg install --classic --triplet x64-windows asio libsodium simdjson tl-expected doctest lz4 c-ares sqlite3 libyaml
       - uses: ilammy/msvc-dev-cmd@v1
       - run: CC=cl CXX=cl CMAKE_TOOLCHAIN_FILE="$VCPKG_INSTALLATION_ROOT/scripts/buildsystems/vcpkg.cmake" tests/run.sh native

@@ -4,7 +4,7 @@
 FROM debian:12 AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends \
         cmake g++ libasio-dev libc-ares-dev libexpected-dev liblz4-dev \
-        libsimdjson-dev libsodium-dev libsqlite3-dev libssl-dev ninja-build pkg-config
+        libsimdjson-dev libsodium-dev libsqlite3-dev libssl-dev libyaml-dev ninja-build pkg-config
 COPY CMakeLists.txt LICENSE /source/
 COPY cmake /source/cmake
 COPY include /source/include
@@ -14,7 +14,7 @@ RUN cmake -S /source -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DPEERKIT_BUI
 
 FROM debian:12-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends \
-        ca-certificates libc-ares2 liblz4-1 libsimdjson14 libsodium23 libsqlite3-0 libssl3 && \
+        ca-certificates libc-ares2 liblz4-1 libsimdjson14 libsodium23 libsqlite3-0 libssl3 libyaml-0-2 && \
     rm -rf /var/lib/apt/lists/*
 COPY --from=build /build/examples/peerkit-node /usr/local/bin/
 USER 10001:10001

@@ -13,9 +13,9 @@
 #endif
 
 /// The CMake targets of peerkit do the same by themselves. In other builds, define `PEERKIT_COMPILED` for all source
-/// files, and include this header in exactly one of them. If the program uses `net::node_api`, c-ares, SQLite or
-/// `net::http_client`, include `peerkit/src/api.cpp`, `dns.cpp`, `sqlite.cpp` or `http_client.cpp` in the same file.
-/// For https, define `PEERKIT_HTTPS` as well, and link with `-lssl -lcrypto`. For `sim::cluster`, add
+/// files, and include this header in exactly one of them. If the program uses `net::node_api`, c-ares, SQLite, libyaml
+/// or `net::http_client`, include `peerkit/src/api.cpp`, `dns.cpp`, `sqlite.cpp`, `yaml.cpp` or `http_client.cpp` in
+/// the same file. For https, define `PEERKIT_HTTPS` as well, and link with `-lssl -lcrypto`. For `sim::cluster`, add
 /// `peerkit/src/simnet*.cpp` to the test program's source files.
 ///
 /// @par Example

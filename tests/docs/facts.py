@@ -45,7 +45,7 @@ SELF_EXPLANATORY_ERRORS = {
         not_json not_an_object wrong_type trailing_bytes too_large too_deep left_out bad_entry bad_option bad_pattern
         bad_range missing_option unexpected_answer stalled nobody_found fewer_found filtered_out all_failed stale_answer
         other_document coroutine_threw certificate_missing certificate_refused not_tls tls_failed
-        token_without_server not_shared_by_mdns""",
+        token_without_server not_shared_by_mdns no_yaml_reader""",
     "store": """unusable not_directory not_regular not_json bad_field too_large too_many too_long bad_text bad_record
         incarnation_back damaged busy database_failed threw""",
     "registry": """malformed bad_query not_found method_not_allowed too_large timed_out bad_record bad_proof mismatch

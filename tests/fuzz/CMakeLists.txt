@@ -29,7 +29,7 @@ foreach(source IN LISTS sources)
 endforeach()
 file(CONFIGURE OUTPUT "${generated}/fuzz_targets.inc" CONTENT "${table}" @ONLY)
 
-peerkit_add_program(peerkit_fuzz COMPONENTS core crypto json lz4 SOURCES replay_main.cpp)
+peerkit_add_program(peerkit_fuzz COMPONENTS core crypto json lz4 yaml SOURCES replay_main.cpp)
 target_include_directories(peerkit_fuzz PRIVATE "${generated}")
 set(peerkit_batch_renames ${entry})
 # Here the pure layers are instantiated without exceptions and RTTI, not merely parsed. A sanitizer needs the RTTI, because
@@ -44,7 +44,7 @@ foreach(kind IN ITEMS library header_only)
         peerkit_batch(${kind}_sources ${targets} ${${kind}_sources})
     endif()
     add_library(${targets} OBJECT ${${kind}_sources})
-    set(components peerkit::core peerkit::crypto peerkit::json peerkit::lz4)
+    set(components peerkit::core peerkit::crypto peerkit::json peerkit::lz4 peerkit::yaml)
     if(kind STREQUAL "header_only")
         list(TRANSFORM components APPEND "_header_only")
     endif()
@@ -65,7 +65,7 @@ if(PEERKIT_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
     # The branches of the library guide the fuzzer as well. Nothing else in this tree pays for that.
     foreach(target IN ITEMS
             peerkit_fuzz_library peerkit_fuzz_header_only peerkit_engine_bodies peerkit_keys_bodies peerkit_core_bodies
-            peerkit_json_bodies peerkit_strategies_bodies peerkit_json_strategies_bodies)
+            peerkit_json_bodies peerkit_strategies_bodies peerkit_json_strategies_bodies peerkit_yaml_bodies)
         if(TARGET ${target})
             target_compile_options(${target} PRIVATE -fsanitize=fuzzer-no-link
                 "-fsanitize-coverage-ignorelist=${CMAKE_CURRENT_SOURCE_DIR}/unguided.txt")

@@ -61,7 +61,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     std::string_view const text{reinterpret_cast<char const*>(data), size};
     auto const list = discovery::parse_peers(text, options);
     if (!list) {
-        require(size > options.max_bytes || size >= 2);
+        require(size > options.max_entries || text.find('\0') != std::string_view::npos);
         require(!(list.error() == discovery::discovery_error::too_large) ||
                 list.error().position() > options.max_entries);
         require(!discovery::explain_peers(list.error(), options).empty());
@@ -81,15 +81,14 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     for (auto const& entry : list->entries) check_entry(entry);
     require(list->doubtful.size() <= list->entries.size());
     for (auto const& r : list->doubtful) require(!r.advice.empty() && text.substr(r.offset, r.text.size()) == r.text);
-    // A row of a table or a value of YAML alone is something else.
-    if (discovery::detail::find_columns(text) || text.find_first_of("[]{}") != std::string_view::npos) return 0;
+    // A row of a table alone is something else.
+    if (discovery::detail::find_columns(text.substr(peerkit::byte_order_mark(text)))) return 0;
 
     // A refused entry alone is refused for the same reason; the others are as they are without it.
     for (auto const& r : list->refused) {
         if (r.text.size() == 128 || r.text.find_first_of("\"'") != std::string::npos) continue; // cut, or in quotes
-        std::size_t const colon = r.text.find(':');
-        if (colon != std::string::npos && (colon + 1 == r.text.size() || r.text[colon + 1] <= ' ')) continue; // a key
-        auto const alone = discovery::parse_peers(", " + r.text, options); // no byte-order mark, and '-' is no bullet
+        if (r.why == discovery::discovery_error::other_document) continue;                      // a whole line of YAML
+        auto const alone = discovery::parse_peers(", " + r.text, options); // no byte-order mark, and no line of YAML
         require(alone.has_value() && alone->entries.empty() && alone->refused.size() == 1);
         require(alone->refused.front().why == r.why && alone->refused.front().why.position() == r.why.position());
     }

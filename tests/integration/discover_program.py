@@ -221,7 +221,6 @@ class Sources(unittest.TestCase):
             b"192.0.2.7:9100\r\n192.0.2.8\r\n",
             b"\xef\xbb\xbf192.0.2.7:9100\r192.0.2.8",
             b"192.0.2.7:9100;192.0.2.8",
-            b"- 192.0.2.7:9100\n- 192.0.2.8\n",
             b'"192.0.2.7:9100", "192.0.2.8"',
             b"192.0.2.7 port=9100, 192.0.2.8",
             b"host;port\r\n192.0.2.7;9100\r\n192.0.2.8;\r\n",
@@ -241,6 +240,19 @@ class Sources(unittest.TestCase):
                 told = run["providers"][0]["notices"][0]["text"]
                 self.assertTrue(told.startswith(f'{path}:2: "{text}": ') and advice in told, told)
         self.assertRegex(call("file path=nothere.peers").stdout, r"warning: nothere\.peers: .*No such file or directory")
+
+    def test_the_extension_or_the_format_option_selects_yaml_or_json(self):
+        wanted = ["192.0.2.7:9100", "192.0.2.8:9000"]
+        in_yaml = b"\xef\xbb\xbfpeers:\r\n- {host: 192.0.2.7, port: 9100}\r\n- 192.0.2.8"
+        in_json = b'["192.0.2.7:9100", // db1\n "192.0.2.8"]'
+        for name, option, text in (("p.yml", "", in_yaml), ("p.json", "", in_json), ("p", "format=yaml", in_yaml)):
+            with self.subTest(name):
+                (self.directory / name).write_bytes(text)
+                run = look(f"file path={self.directory / name} {option}")
+                self.assertEqual((addresses(run), run["providers"][0]["notices"]), (wanted, []))
+        run = look(f"file path={self.directory / 'p'}")
+        self.assertEqual(run["status"], 1)
+        self.assertIn("set format=yaml", run["providers"][0]["notices"][0]["text"])
 
     def test_a_file_that_is_no_status_document_ends_the_run_at_once(self):
         path = self.directory / "peers.txt"

@@ -52,9 +52,9 @@ def as_saved(text):
         "tabs": (plain.replace(b" = ", b"\t=\t"), None),
         "trailing blanks": (plain.replace(b"\n", b" \t \n"), None),
         "non-breaking spaces": (text.replace(" = ", "\u00a0=\u00a0").encode(), None),
-        "UTF-16 little endian": (b"\xff\xfe" + text.encode("utf-16-le"), "is UTF-16; save it as UTF-8"),
-        "UTF-16 big endian": (b"\xfe\xff" + text.encode("utf-16-be"), "is UTF-16; save it as UTF-8"),
-        "UTF-16 without a mark": (text.encode("utf-16-le"), "is UTF-16; save it as UTF-8"),
+        "UTF-16 little endian": (b"\xff\xfe" + text.encode("utf-16-le"), "is not UTF-8"),
+        "UTF-16 big endian": (b"\xfe\xff" + text.encode("utf-16-be"), "is not UTF-8"),
+        "UTF-16 without a mark": (text.encode("utf-16-le"), "is not UTF-8"),
         "Windows-1252": ((text + "# f\u00fcr db1\n").encode("cp1252"), "is not UTF-8"),
         "typographic quotes": (text.replace(' "', " \u201c").replace('"', "\u201d").encode(), "typographic quotes"),
     }

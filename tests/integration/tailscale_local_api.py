@@ -137,7 +137,7 @@ class Documents(Api):
         "variants/no_tailscale_ips.json": 3,
     }
     REFUSED = {
-        "odd_utf16le_bom.json": "UTF-16",
+        "odd_utf16le_bom.json": "not UTF-8",
         "odd_latin1.json": "not UTF-8",
         "odd_swallowed_quote.json": "not valid JSON",
         "odd_logged_out.json": "BackendState NeedsLogin",
@@ -321,7 +321,7 @@ class Command(Api):
                 "the program exited with an error: exit status 1", "failed to connect to local tailscaled"),
             'echo "Failed to connect to tailscaled. (safesocket.Connect: x)"; exit 1': ("safesocket.Connect",),
             'echo "Log in at: https://login.example.com/a/secret" >&2; exit 1': ("Log in at: (a link)",),
-            "cat UTF16": ("UTF-16",),
+            "cat UTF16": ("not UTF-8",),
             'cat GOOD; echo; echo "Warning: client version"': ("text follows", "Warning: client version"),
             "true": ("the document is empty",),
             "kill -9 $$": ("the program exited with an error: exit status 137",),

@@ -58,6 +58,7 @@ THIRD_PARTY = {
     "lz4.h": {"wire"},
     "openssl": {"net"},
     "sqlite3.h": {"store"},
+    "yaml.h": {"discovery"},
     "boost": set(),
     "doctest": set(),
     "benchmark": set(),

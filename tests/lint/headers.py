@@ -21,6 +21,7 @@ LIBRARY = {
     "lz4.h": "lz4",
     "openssl": "openssl",
     "sqlite3.h": "sqlite3",
+    "yaml.h": "yaml",
 }
 RULES = {
     "unlisted": "every header matches a pattern of cmake/peerkitHeaders.cmake",

@@ -19,7 +19,7 @@ peerkit_write_includes("${generated}/all_headers.hpp" ${peerkit_components})
 add_library(peerkit_every_header OBJECT every_header.cpp)
 target_link_libraries(peerkit_every_header PUBLIC
     peerkit_development peerkit::header_only peerkit::dns_header_only peerkit::http_header_only
-    peerkit::lz4_header_only peerkit::sqlite_header_only)
+    peerkit::lz4_header_only peerkit::sqlite_header_only peerkit::yaml_header_only)
 target_include_directories(peerkit_every_header PUBLIC "${generated}")
 peerkit_add_program(peerkit_odr HEADER_ONLY COMPONENTS peerkit SOURCES main.cpp)
 target_link_libraries(peerkit_odr PRIVATE peerkit_every_header)

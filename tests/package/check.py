@@ -25,6 +25,7 @@ LINKED = {
     "lz4": "lz4",
     "openssl": "ssl;crypto",
     "sqlite3": "sqlite3",
+    "yaml": "yaml",
 }
 # One header of each component that needs the component's own dependency.
 TELLING = {
@@ -37,6 +38,7 @@ TELLING = {
     "http": "peerkit/net/detail/http/http_client_connection.hpp",
     "lz4": "peerkit/wire/lz4.hpp",
     "sqlite": "peerkit/store/sqlite_connection.hpp",
+    "yaml": "peerkit/discovery/detail/yaml_document.hpp",
     "simnet": "peerkit/simnet/detail/event_loop.hpp",
 }
 # For those who compile the library by hand. (Headers in impl/ belong to others, which include them.)
@@ -200,6 +202,7 @@ class World:
             "lz4": ("lz4_DIR", "PEERKIT_LZ4_INCLUDE_DIR", "PEERKIT_LZ4_LIBRARY"),
             "openssl": ("OPENSSL_INCLUDE_DIR", "OPENSSL_SSL_LIBRARY", "OPENSSL_CRYPTO_LIBRARY"),
             "sqlite3": ("unofficial-sqlite3_DIR", "SQLite3_INCLUDE_DIR", "SQLite3_LIBRARY"),
+            "yaml": ("yaml_DIR", "PEERKIT_YAML_INCLUDE_DIR", "PEERKIT_YAML_LIBRARY"),
         }
         for dependency in dependencies:
             given = [
@@ -358,6 +361,7 @@ def case_each_component(world):
         "http": ["expected", "sodium", "asio", "openssl"],
         "lz4": ["expected", "lz4"],
         "sqlite": ["expected", "sqlite3"],
+        "yaml": ["expected", "yaml"],
         "simnet": ["expected", "sodium", "asio"],
     }
     for component, dependencies in needs.items():
@@ -374,7 +378,7 @@ def case_each_component(world):
 def case_what_is_present(world):
     """A bare find_package() means every component whose dependencies are present at the consumer."""
     output = world.consume(
-        "bare", absent="peerkit::json;peerkit::dns;peerkit::http;peerkit::lz4;peerkit::sqlite;peerkit::peerkit", extra=world.only("expected", "sodium", "asio")
+        "bare", absent="peerkit::json;peerkit::dns;peerkit::http;peerkit::lz4;peerkit::sqlite;peerkit::yaml;peerkit::peerkit", extra=world.only("expected", "sodium", "asio")
     )
     expect(
         output,
@@ -383,6 +387,7 @@ def case_what_is_present(world):
         "left out http: component http needs OpenSSL",
         "left out lz4: component lz4 needs LZ4",
         "left out sqlite: component sqlite needs SQLite",
+        "left out yaml: component yaml needs libyaml",
         "left out peerkit: component peerkit requires json",
     )
     world.consume(
@@ -501,12 +506,13 @@ def case_vcpkg(world):
     imitate_package(world, installed, "c-ares", "c-ares::cares", "cares")
     imitate_package(world, installed, "lz4", "lz4::lz4", "lz4")
     imitate_package(world, installed, "unofficial-sqlite3", "unofficial::sqlite3::sqlite3", "sqlite3")
+    imitate_package(world, installed, "yaml", "yaml", "yaml")
     where = world.own / "consumer"
     # The bodies are found as well: CMake stops at a source file that is not there.
-    extras = [f"peerkit::{component}_header_only" for component in ("api", "dns", "http", "lz4", "sqlite", "simnet")]
+    extras = [f"peerkit::{component}_header_only" for component in ("api", "dns", "http", "lz4", "sqlite", "yaml", "simnet")]
     world.consume("consumer", prefix=installed, link=extras, whole=False)
     found = dict(re.findall(r"^([\w-]+_DIR):[A-Z]+=(.*)$", (where / "CMakeCache.txt").read_text(), re.MULTILINE))
-    for package in ("peerkit", "asio", "unofficial-sodium", "c-ares", "lz4", "unofficial-sqlite3"):
+    for package in ("peerkit", "asio", "unofficial-sodium", "c-ares", "lz4", "unofficial-sqlite3", "yaml"):
         if not found.get(f"{package}_DIR", "").startswith(str(installed)):
             raise Failed(f"the consumer did not take {package} from the vcpkg layout")
 
@@ -529,6 +535,8 @@ def vcpkg_overlay(words, where):
 def imitate_package(world, prefix, package, target, dependency):
     """A CONFIG package of another packager's name around what the build tree found."""
     include, library = locate(world, dependency)
+    if library == target:  # CMake would take the bare name for the target
+        library = f"-l{library}"
     folder = prefix / "share" / package
     folder.mkdir(parents=True, exist_ok=True)
     (folder / f"{package}-config.cmake").write_text(
@@ -551,6 +559,7 @@ def locate(world, dependency):
         "lz4": "lz4.h",
         "openssl": "openssl/ssl.h",
         "sqlite3": "sqlite3.h",
+        "yaml": "yaml.h",
     }
     probe = world.own / "probe.cpp"
     probe.write_text(f"#include <{header[dependency]}>\n")
@@ -604,8 +613,9 @@ def case_conan(world):
         "lz4": "1.9.4",
         "openssl": "3.0.19",
         "sqlite3": "3.40.1",
+        "libyaml": "0.2.5",
     }
-    with_options = [word for option in ("dns", "http", "lz4", "sqlite") for word in ("-o", f"peerkit/*:{option}=True")]
+    with_options = [word for option in ("dns", "http", "lz4", "sqlite", "yaml") for word in ("-o", f"peerkit/*:{option}=True")]
     references = [f"{name}/{version}" for name, version in versions.items()]
 
     platform = world.own / "platform.profile"
@@ -613,12 +623,12 @@ def case_conan(world):
     output = world.run(
         conan, "create", copied, "-pr:a", platform, "--build=missing", *with_options, environment=environment
     )
-    expect(output, "asio/1.22.1 - Platform", "c-ares/1.18.1 - Platform", "lz4/1.9.4 - Platform", "openssl/3.0.19 - Platform", "sqlite3/3.40.1 - Platform", "Running test()", f"peerkit/{world.version}")
+    expect(output, "asio/1.22.1 - Platform", "c-ares/1.18.1 - Platform", "lz4/1.9.4 - Platform", "openssl/3.0.19 - Platform", "sqlite3/3.40.1 - Platform", "libyaml/0.2.5 - Platform", "Running test()", f"peerkit/{world.version}")
 
     made = world.own / "made.profile"
     made.write_text(settings + executables)
     for name, version in versions.items():
-        dependency = {"tl-expected": "expected", "libsodium": "sodium", "c-ares": "cares"}.get(name, name)
+        dependency = {"tl-expected": "expected", "libsodium": "sodium", "c-ares": "cares", "libyaml": "yaml"}.get(name, name)
         world.run(
             conan,
             "create",

@@ -49,7 +49,7 @@ if(WIN32)
     list(TRANSFORM of_net PREPEND "${tests}/unit/")
     list(APPEND sources ${of_system} ${of_net})
     list(FILTER sources EXCLUDE REGEX "/unit/(core/file_access|crypto/key_file|sys/netlink|sys/process)\\.cpp$")
-    list(APPEND components peerkit api dns http sqlite)
+    list(APPEND components peerkit api dns http sqlite yaml)
 endif()
 
 include(../batches.cmake)

@@ -5,7 +5,7 @@
 # The rest of /usr/include belongs to this system.
 set(headers "${CMAKE_CURRENT_BINARY_DIR}/include")
 file(MAKE_DIRECTORY "${headers}")
-foreach(name IN ITEMS asio doctest tl sodium sodium.h simdjson.h lz4.h sqlite3.h)
+foreach(name IN ITEMS asio doctest tl sodium sodium.h simdjson.h lz4.h sqlite3.h yaml.h)
     file(CREATE_LINK "/usr/include/${name}" "${headers}/${name}" SYMBOLIC)
 endforeach()
 
@@ -22,7 +22,9 @@ function(dependency package target)
         add_library(${name} INTERFACE)
         target_include_directories(${name} SYSTEM INTERFACE "${headers}")
     endif()
-    add_library(${target} ALIAS ${name})
+    if(NOT target STREQUAL name)
+        add_library(${target} ALIAS ${name})
+    endif()
     file(GENERATE OUTPUT "packages/share/${package}/${package}Config.cmake" CONTENT "\
 if(NOT TARGET ${target})
     add_library(${target} INTERFACE IMPORTED)
@@ -49,6 +51,11 @@ target_compile_definitions(libsodium__libsodium PUBLIC SODIUM_STATIC PRIVATE CON
 target_compile_options(libsodium__libsodium PRIVATE -O1 -fno-strict-aliasing)
 
 dependency(SQLite3 SQLite::SQLite3 "${SOURCES}/sqlite3/sqlite3.c")
+
+file(GLOB libyaml "${SOURCES}/libyaml/src/*.c")
+dependency(yaml yaml ${libyaml})
+target_compile_definitions(yaml PUBLIC YAML_DECLARE_STATIC
+    PRIVATE YAML_VERSION_MAJOR=0 YAML_VERSION_MINOR=2 YAML_VERSION_PATCH=5 YAML_VERSION_STRING="0.2.5")
 
 if(WIN32)
     file(GLOB cares "${SOURCES}/c-ares/src/lib/*.c")

@@ -38,7 +38,7 @@ use_zig "$folder" "${zig_version:-}"
 # The rest of /usr/include belongs to this system.
 dependencies=$folder/include-$target
 mkdir -p "$dependencies/openssl"
-ln -sf /usr/include/{asio,doctest,sodium,sodium.h,simdjson.h,tl,lz4.h,sqlite3.h,ares*.h} "$dependencies"
+ln -sf /usr/include/{asio,doctest,sodium,sodium.h,simdjson.h,tl,lz4.h,sqlite3.h,yaml.h,ares*.h} "$dependencies"
 ln -sf /usr/include/openssl/* /usr/include/*/openssl/* "$dependencies/openssl"
 
 source=$folder/$target.cpp

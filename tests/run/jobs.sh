@@ -173,7 +173,7 @@ job_compilers() { # no warning from C++20 to C++26 and at each level of optimisa
     compile_without_warning g++ 20 -Os
     compile_without_warning g++ 20 -Og
     newest=$(from_conda "$build_root/compilers" cmake gxx clangxx libboost-devel asio libsodium simdjson cpp-expected c-ares \
-        lz4-c openssl libsqlite) || skip_job "there is no micromamba to download the newest compilers"
+        lz4-c openssl libsqlite yaml) || skip_job "there is no micromamba to download the newest compilers"
     export PATH=$newest/bin:$PATH CMAKE_PREFIX_PATH=$newest
     compile_without_warning g++ 26 -O2 -DASIO_NO_DEPRECATED
     compile_without_warning clang++ 26 -O2

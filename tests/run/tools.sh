@@ -4,7 +4,7 @@
 # install_basics <more packages...>: what every build of the tests needs.
 install_basics() {
     install_packages g++ cmake ninja-build python3 doctest-dev libasio-dev libsodium-dev libsimdjson-dev libexpected-dev \
-        libc-ares-dev liblz4-dev libssl-dev libsqlite3-dev "$@"
+        libc-ares-dev liblz4-dev libssl-dev libsqlite3-dev libyaml-dev "$@"
 }
 
 # install_for_integration <more packages...>

@@ -29,6 +29,7 @@
 #include <asio/steady_timer.hpp>
 #include <asio/use_awaitable.hpp>
 
+#include <settings/strategy.hpp>
 #include <settings/text.hpp>
 
 #include <process/main.hpp>
@@ -118,6 +119,7 @@ private:
         if (char const* const place = std::getenv("TS_SOCKET"); place != nullptr && *place != '\0') {
             context.tailscale_sockets = {place};
         }
+        context.yaml = program_settings::yaml_reader();
         context.around = [this](discovery::any_strategy made, discovery::provider_text const& text) {
             provider_log& log = logs_.emplace_back();
             log.text = program_settings::masked(to_string(text));

@@ -60,15 +60,14 @@ int open_brackets(std::string_view text) {
 } // namespace
 
 std::string_view as_utf8(std::string_view text, std::string const& path) {
-    if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff") || text.find('\0') != text.npos)
-        throw refusal{path + ": is UTF-16; save it as UTF-8"};
-    if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-    if (auto const bad = peerkit::find_invalid_utf8(text)) {
-        std::string_view const before = text.substr(0, *bad);
+    text.remove_prefix(peerkit::byte_order_mark(text));
+    std::size_t const bad = std::min(peerkit::find_invalid_utf8(text).value_or(text.npos), text.find('\0'));
+    if (bad != text.npos) {
+        std::string_view const before = text.substr(0, bad);
         auto number = std::count(before.begin(), before.end(), '\n');
         if (number == 0) number = std::count(before.begin(), before.end(), '\r');
         throw refusal{path + ":" + std::to_string(number + 1) +
-                      ": is not UTF-8 (perhaps Windows-1252 or Latin-1); save the file as UTF-8"};
+                      ": is not UTF-8 (perhaps UTF-16 or Windows-1252); save the file as UTF-8"};
     }
     return text;
 }

@@ -276,7 +276,7 @@ setting& reader::declare(kind what, std::string flag, std::string type, std::str
 setting& reader::text(std::string flag, std::string& into, std::string type, std::string help) {
     setting& made = declare(kind::text, std::move(flag), std::move(type), std::move(help), [&into](setting const& s) {
         value const& v = s.values.back();
-        if (has_unseen(v.text))
+        if (peerkit::needs_escapes(v.text))
             throw refusal{v.named() + ": contains an invisible character, shown here as a backslash escape; remove it"};
         into = v.text;
     });

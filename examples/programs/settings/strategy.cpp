@@ -7,6 +7,9 @@
 
 #include <peerkit/net/pem_file.hpp>
 #include <peerkit/registry/make_strategy.hpp>
+#ifdef PEERKIT_SETTINGS_HAS_YAML
+#    include <peerkit/discovery/peers_yaml.hpp>
+#endif
 
 #include <string_view>
 
@@ -35,11 +38,19 @@ void check_secret_files(provider_text const& strategy, std::string const& where)
 
 } // namespace
 
+peerkit::discovery::yaml_reader yaml_reader() {
+#ifdef PEERKIT_SETTINGS_HAS_YAML
+    return peerkit::discovery::libyaml;
+#else
+    return nullptr;
+#endif
+}
+
 provider_text read_strategy(std::string const& text, std::string const& where) {
     auto const providers = peerkit::registry::standard_providers();
     auto parsed = peerkit::discovery::parse_provider(text);
     if (parsed) find_home(*parsed);
-    auto const made = parsed ? providers.make(*parsed, {}) : peerkit::fail(parsed.error());
+    auto const made = parsed ? providers.make(*parsed, {.yaml = yaml_reader()}) : peerkit::fail(parsed.error());
     if (!made) throw refusal{where + ": " + providers.explain(masked(text), made.error())};
     if (auto const why = peerkit::net::pem_fault(*parsed)) throw refusal{where + ": " + *why};
     check_secret_files(*parsed, where);

@@ -74,19 +74,16 @@ bool has_words(std::string_view name, std::string_view of) {
 } // namespace
 
 std::string_view trimmed(std::string_view text) {
-    auto const is_blank = [](peerkit::utf8_character const& c) {
-        return c.valid &&
-               (peerkit::is_unseen(c.code) || (c.code < 0x80 && blanks.find(static_cast<char>(c.code)) != blanks.npos));
+    auto const is_blank = [&text](std::size_t at) {
+        peerkit::utf8_character const c = peerkit::utf8_at(text, at);
+        if (c.code < 0x80) return blanks.find(static_cast<char>(c.code)) != blanks.npos;
+        return c.valid && peerkit::needs_escapes(text.substr(at, c.size));
     };
-    while (!text.empty()) {
-        peerkit::utf8_character const first = peerkit::utf8_at(text, 0);
-        if (!is_blank(first)) break;
-        text.remove_prefix(first.size);
-    }
+    while (!text.empty() && is_blank(0)) text.remove_prefix(peerkit::utf8_at(text, 0).size);
     while (!text.empty()) {
         std::size_t last = text.size() - 1;
         while (last > 0 && (static_cast<unsigned char>(text[last]) & 0xc0U) == 0x80) --last;
-        if (!is_blank(peerkit::utf8_at(text, last))) break;
+        if (!is_blank(last)) break;
         text.remove_suffix(text.size() - last);
     }
     return text;
@@ -264,15 +261,6 @@ std::string plain_text(std::string_view message) {
         return text.append(sentence);
     }
     return std::string{message};
-}
-
-bool has_unseen(std::string_view text) {
-    for (std::size_t at = 0; at < text.size();) {
-        peerkit::utf8_character const c = peerkit::utf8_at(text, at);
-        if (c.code < 0x20 || c.code == 0x7f || peerkit::is_unseen(c.code)) return true;
-        at += c.size;
-    }
-    return false;
 }
 
 } // namespace program_settings

@@ -91,9 +91,6 @@ std::string joined(std::vector<std::string> const& words, std::string_view betwe
 std::string plain_text(std::string_view message);
 inline std::string plain_text(peerkit::error const& failure) { return plain_text(failure.message()); }
 
-/// Whether the text has control characters, non-breaking spaces or others that a person cannot see.
-bool has_unseen(std::string_view text);
-
 } // namespace program_settings
 
 #endif

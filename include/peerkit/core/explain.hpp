@@ -34,6 +34,11 @@ PEERKIT_BEGIN_NAMESPACE
 /// for blanks that look like others, such as `\u00A0`. Do not use it for secrets.
 [[nodiscard]] PEERKIT_DECL std::string in_quotes(std::string_view text, std::size_t most = 128);
 
+/// Returns whether `in_quotes` escapes any character of the text, which then differs from what its author saw.
+[[nodiscard]] inline bool needs_escapes(std::string_view text) {
+    return in_quotes(text, text.size()).size() != text.size() + 2;
+}
+
 /// Returns a sentence with the place of a wrong value, the value, and what to write in its place.
 /// @param where a flag, a variable, or a file with its line; may be empty
 /// @param value the wrong value. Not for secrets.

@@ -6,6 +6,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <algorithm>
@@ -49,7 +50,7 @@ inline constexpr std::size_t max_node_ids = 65536;
 /// @endcode
 [[nodiscard]] inline result<std::vector<node_id>> parse_node_ids(std::string_view text) {
     std::vector<node_id> ids;
-    std::size_t at = text.starts_with("\xef\xbb\xbf") ? 3 : 0;
+    std::size_t at = byte_order_mark(text);
     while (at != text.size()) {
         std::string_view const word = detail::next_word(text, at);
         if (word.empty()) continue;
@@ -79,6 +80,7 @@ inline constexpr std::size_t max_node_ids = 65536;
     std::size_t at = offset;
     std::string_view const word = detail::next_word(text, at);
     std::string const where = std::string{file} + ":" + std::to_string(line);
+    if (find_invalid_utf8(word)) return where + ": it is not valid UTF-8: save it as UTF-8";
     if (why == core_error::out_of_range) return explain(where, word, "a node id cannot be all zeros");
     return explain(where, word,
                    word.size() == 16 ? "this is the short form of a node id: write all 64 digits"

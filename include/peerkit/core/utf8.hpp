@@ -62,28 +62,8 @@ struct utf8_character {
     return text.starts_with("\xEF\xBB\xBF") ? 3 : 0;
 }
 
-/// Returns true for text in UTF-16 or UTF-32: it has their byte-order mark, or every other byte at its start is zero.
-[[nodiscard]] constexpr bool looks_like_utf16(std::string_view text) noexcept {
-    if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) return true;
-    return text.size() >= 2 && (text[0] == '\0') != (text[1] == '\0');
-}
-
 /// Returns the same bytes as a text that `std::filesystem::path` reads as UTF-8, also on Windows.
 [[nodiscard]] inline std::u8string as_u8string(std::string_view text) { return {text.begin(), text.end()}; }
-
-/// Returns whether a code point is a blank outside ASCII, such as the no-break space U+00A0.
-[[nodiscard]] constexpr bool is_wide_blank(std::uint32_t code) noexcept {
-    return code == 0xa0 || code == 0x1680 || (code >= 0x2000 && code <= 0x200a) || code == 0x202f || code == 0x205f ||
-           code == 0x3000;
-}
-/// Returns whether a code point outside ASCII is invisible: a blank, a soft hyphen, a zero-width character, a
-/// byte-order mark, a mark of text direction, or a tag.
-[[nodiscard]] constexpr bool is_unseen(std::uint32_t code) noexcept {
-    return is_wide_blank(code) || code == 0xad || code == 0x61c || code == 0x115f || code == 0x1160 || code == 0x180e ||
-           (code >= 0x200b && code <= 0x200f) || (code >= 0x2028 && code <= 0x202e) ||
-           (code >= 0x2060 && code <= 0x206f) || code == 0x3164 || code == 0xfeff || code == 0xffa0 ||
-           (code >= 0xfff9 && code <= 0xfffb) || (code >= 0xe0000 && code <= 0xe007f);
-}
 
 PEERKIT_END_NAMESPACE
 

@@ -4,6 +4,7 @@
 #define PEERKIT_CRYPTO_NETWORK_KEY_HPP
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/utf8.hpp>
 #include <peerkit/crypto/secret_bytes.hpp>
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/detail/config.hpp>
@@ -29,7 +30,7 @@ inline constexpr std::string_view network_key_header = "peerkit network key 1";
         while (!text.empty() && blanks.find(text.front()) != std::string_view::npos) text.remove_prefix(1);
         while (!text.empty() && blanks.find(text.back()) != std::string_view::npos) text.remove_suffix(1);
     };
-    if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
+    text.remove_prefix(byte_order_mark(text));
     trim();
     bool const quoted = text.size() > 1 && text.front() == text.back() && (text.front() == '"' || text.front() == '\'');
     if (quoted) {

@@ -27,7 +27,7 @@ enum class discovery_error : std::uint16_t {
 
     // Documents.
     empty_document, ///< The document is empty or has only white space.
-    utf16_document, ///< The document is UTF-16; UTF-8 is needed.
+    utf16_document, ///< Not reported by peerkit itself, which gives `invalid_utf8` for UTF-16.
     invalid_utf8,   ///< The document is not valid UTF-8; position: the offset of the first wrong byte.
     not_json,       ///< The document is not valid JSON; position: the offset.
     not_an_object,  ///< The JSON value is not an object.
@@ -69,6 +69,7 @@ enum class discovery_error : std::uint16_t {
     // Options that cannot work together.
     token_without_server, ///< A registry client has a token or password, but no named server to send it to.
     not_shared_by_mdns,   ///< A filter needs a name or label that multicast DNS does not publish.
+    no_yaml_reader,       ///< A peer list is in YAML or JSON, but the option `yaml` is not set.
 };
 
 } // namespace discovery
@@ -127,6 +128,8 @@ struct domain_of<discovery::discovery_error> : detail::domain_functions<discover
                                "see upgrade step \"Token recipients\""},
         {not_shared_by_mdns, "mdns publishes a node's name and labels only if its option share lists them; "
                              "see upgrade step \"Multicast DNS\""},
+        {no_yaml_reader, "YAML and JSON peer lists need libyaml: build with peerkit::yaml, and set the option yaml to "
+                         "discovery::libyaml; see upgrade step \"Peer list formats\""},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("discovery");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -39,6 +39,8 @@ struct peers_command_options {
     duration resolve_timeout = std::chrono::seconds{5}; ///< for each host name
     std::size_t max_entries = 1024;
     std::size_t max_bytes = std::size_t{1} << 20U; ///< limit for the output of the program
+    peers_format format = peers_format::plain;     ///< never guessed from the text
+    yaml_reader yaml = nullptr;                    ///< `discovery::libyaml`; required for YAML and JSON
 };
 
 /// Finds the peers that a program prints on standard output, written as `parse_peers` reads it. Use it for sources that
@@ -57,7 +59,7 @@ public:
     /// Makes the strategy.
     ///
     /// @par Errors
-    /// `bad_option` for a missing program, a timeout that is not positive, or a default port of 0.
+    /// `bad_option` for a missing program, a timeout that is not positive, or a default port of 0; `no_yaml_reader`.
     [[nodiscard]] PEERKIT_DECL static result<peers_command> create(peers_command_options options);
 
     /// Implements `DiscoveryStrategy`.

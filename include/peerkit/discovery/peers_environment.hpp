@@ -34,6 +34,8 @@ struct peers_environment_options {
     own_identity self{};                                ///< left out by `drop_self`; a node needs none
     duration resolve_timeout = std::chrono::seconds{5}; ///< for each host name
     std::size_t max_entries = 1024;
+    peers_format format = peers_format::plain; ///< never guessed from the text
+    yaml_reader yaml = nullptr;                ///< `discovery::libyaml`; required for YAML and JSON
 };
 
 /// Finds the peers of a list in an environment variable, written as `parse_peers` reads it. Host names are looked up as
@@ -48,7 +50,7 @@ public:
     /// Makes the strategy.
     ///
     /// @par Errors
-    /// `bad_option` for a variable name that is empty or contains '=', or a default port of 0.
+    /// `bad_option` for a variable name that is empty or contains '=', or a default port of 0; `no_yaml_reader`.
     [[nodiscard]] PEERKIT_DECL static result<peers_environment> create(peers_environment_options options);
 
     /// Implements `DiscoveryStrategy`.

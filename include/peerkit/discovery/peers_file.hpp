@@ -37,6 +37,9 @@ struct peers_file_options {
     duration resolve_timeout = std::chrono::seconds{5}; ///< for each host name
     std::size_t max_entries = 1024;
     std::size_t max_bytes = std::size_t{1} << 20U; ///< limit for the size of the file
+    /// None: YAML for a path that ends in `.yaml` or `.yml`, JSON for `.json`, and plain for any other.
+    std::optional<peers_format> format{};
+    yaml_reader yaml = nullptr; ///< `discovery::libyaml`; required for YAML and JSON
 };
 
 /// Finds the peers of a file, written as `parse_peers` reads it. The file may change while the node runs; the strategy
@@ -55,7 +58,7 @@ public:
     /// Makes the strategy.
     ///
     /// @par Errors
-    /// `bad_option` for an empty path or a default port of 0.
+    /// `bad_option` for an empty path or a default port of 0; `no_yaml_reader`.
     [[nodiscard]] PEERKIT_DECL static result<peers_file> create(peers_file_options options);
 
     /// Implements `DiscoveryStrategy`.

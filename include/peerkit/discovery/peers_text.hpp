@@ -15,7 +15,7 @@ PEERKIT_BEGIN_NAMESPACE
 
 namespace discovery {
 
-/// Reads a list of peers.
+/// Reads a list of peers in `options.format`. See `libyaml` for YAML and JSON. In the plain format:
 ///
 /// - An entry is `host`, `host:port`, an IPv4 or IPv6 address, `v4:port`, `[v6]` or `[v6]:port`.
 /// - Commas, semicolons, blanks and line ends separate entries.
@@ -25,16 +25,15 @@ namespace discovery {
 ///   has none.
 /// - If the first line names columns, `host` (or `address`, `ip`, `name`) among them, the text is a table, with commas,
 ///   semicolons, tabs or `|` between its cells. A column `port` is optional. The other columns are labels.
-/// - A list may be written in YAML or JSON: `- db1`, `[db1, db2]`, `peers: [...]`. A peer may be a mapping with the
-///   keys `host` and `port`; its other keys are labels. Aliases, merge keys and custom tags are invalid.
+/// - A line in YAML or JSON syntax refuses the whole list, and is its only refused entry.
 ///
 /// The function also accepts quotes around entries and a byte-order mark. An entry with two possible meanings, such as
 /// `192.0.2.7 9100`, is invalid. Invalid entries do not affect the others: they are in `parsed_peers::refused`, with
 /// advice for the user.
 ///
 /// @par Errors
-/// `too_large` with the size of the text or the number of entries; `utf16_document`; `bad_option` for a default port of
-/// 0.
+/// `too_large` with the size of the text or the number of entries; `invalid_utf8` for a text with a null byte, such as
+/// UTF-16, or for YAML or JSON that is not UTF-8; `no_yaml_reader`; `bad_option` for a default port of 0.
 /// @par Example
 /// @code
 /// auto list = discovery::parse_peers("db1.example.org:9100 zone=a role=db, 192.0.2.7 note=\"rack 3, left\"");

@@ -51,6 +51,7 @@ struct strategy_context {
     /// Called with each strategy that a provider makes; returns that strategy or a replacement, for example one that
     /// measures it. Empty: not used.
     std::function<any_strategy(any_strategy made, provider_text const& as_written)> around{};
+    yaml_reader yaml = nullptr; ///< `discovery::libyaml`; required for peer lists in YAML and JSON
 };
 
 /// A kind of strategy that texts can name.

@@ -36,7 +36,7 @@ struct static_list_options {
     std::size_t max_entries = 1024;
 };
 
-/// Finds the peers of a fixed list of addresses and host names, written as `parse_peers` reads it.
+/// Finds the peers of a fixed list of addresses and host names, in the plain format of `parse_peers`.
 ///
 /// Host names are looked up again in every run, all at the same time. If a lookup fails, the strategy reports it and
 /// uses the addresses of the last successful one. A name with several addresses of one family stands for several nodes:

@@ -26,12 +26,12 @@ namespace detail {
     auto const has = [text](std::string_view what) { return text.find(what) != std::string_view::npos; };
     constexpr std::string_view signed_data{"\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02", 9}; // PKCS#7, RFC 2315
     if (text.empty()) return "it is empty";
-    if (looks_like_utf16(text)) return "it is UTF-16: save it as UTF-8";
-    if (text.starts_with("\xef\xbb\xbf-----BEGIN")) return "it begins with a byte-order mark: remove the mark";
+    if (byte_order_mark(text) != 0 && has("-----BEGIN")) return "it begins with a byte-order mark: remove the mark";
     if (has("-----BEGIN PKCS7-----") || has("-----BEGIN CMS-----") || (text[0] == '\x30' && has(signed_data)))
         return "it is PKCS#7: convert it with `openssl pkcs7 -print_certs`";
     if (text[0] == '\x30') return "it is DER, the binary form: convert it with `openssl x509 -inform der`";
     std::size_t const begin = text.find("-----BEGIN ");
+    if (begin == std::string_view::npos && find_invalid_utf8(text)) return "it is not valid UTF-8: save it as UTF-8";
     if (begin == std::string_view::npos) return "its format is not recognised";
     std::string_view const rest = text.substr(begin + 11);
     return "it holds " + in_quotes(rest.substr(0, rest.find('-')), 40) + " and no " + std::string{wanted};

@@ -20,7 +20,6 @@
 #include <peerkit/discovery/impl/peers_file.ipp>
 #include <peerkit/discovery/impl/peers_table.ipp>
 #include <peerkit/discovery/impl/peers_text.ipp>
-#include <peerkit/discovery/impl/quoted_text.ipp>
 #include <peerkit/discovery/impl/static_list.ipp>
 #include <peerkit/discovery/impl/strategy.ipp>
 #include <peerkit/gossip/impl/access_lists.ipp>

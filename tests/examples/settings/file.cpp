@@ -91,11 +91,11 @@ TEST_CASE("what cannot be made is known before") {
     CHECK(why_not_made(scratch.path("not-there/x.sqlite"), false) == ENOENT);
 }
 
-TEST_CASE("other encodings are named") {
+TEST_CASE("other encodings are refused") {
     using namespace std::string_view_literals;
-    CHECK(why_not("\xff\xfen\0a\0"sv) == "node.conf: is UTF-16; save it as UTF-8");
-    CHECK(why_not("\xfe\xff\0n\0a"sv) == "node.conf: is UTF-16; save it as UTF-8");
-    CHECK(why_not("n\0a\0"sv) == "node.conf: is UTF-16; save it as UTF-8");
+    CHECK(why_not("\xff\xfen\0a\0"sv).starts_with("node.conf:1: is not UTF-8"));
+    CHECK(why_not("\xfe\xff\0n\0a"sv).starts_with("node.conf:1: is not UTF-8"));
+    CHECK(why_not("n\0a\0"sv).starts_with("node.conf:1: is not UTF-8"));
     for (std::string_view const text : {"name = a\nlabel = note=B\xfcro\n", "name = a\rlabel = note=B\xfcro\r"})
         CHECK(why_not(text).starts_with("node.conf:2: is not UTF-8"));
 }

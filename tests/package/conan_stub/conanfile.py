@@ -15,6 +15,7 @@ TARGETS = {
     "lz4": ("lz4", "lz4::lz4", "lz4*", "lz4"),
     "openssl": ("OpenSSL", "OpenSSL::SSL", "openssl/*", "ssl crypto"),
     "sqlite3": ("SQLite3", "SQLite::SQLite3", "sqlite3.h", "sqlite3"),
+    "libyaml": ("yaml", "yaml", "yaml.h", "-lyaml"),  # CMake would take a bare name for the target
 }
 
 

@@ -12,5 +12,5 @@ FetchContent_MakeAvailable(peerkit)
 
 add_executable(cache "${checkout}/examples/cache.cpp")
 target_link_libraries(cache PRIVATE peerkit::peerkit peerkit::api peerkit::dns peerkit::http peerkit::lz4 peerkit::sqlite
-    peerkit::simnet)
+    peerkit::yaml peerkit::simnet)
 add_subdirectory("${checkout}/examples/boost_asio" boost_asio)

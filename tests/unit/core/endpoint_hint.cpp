@@ -73,11 +73,11 @@ TEST_CASE("what has no right form is named") {
 
 TEST_CASE("letters of other alphabets, invisible characters and other encodings are named") {
     CHECK(endpoint_hint("b\xc3\xbcro1.example.org") ==
-          "'\xc3\xbc' (U+00FC) cannot be in a host name: write the name's ASCII form, which begins with xn--");
+          "U+00FC cannot be in a host name: remove it, or write the name's ASCII form, which begins with xn--");
     CHECK(endpoint_hint("b\xfcro1.example.org") == "the text is not UTF-8");
-    CHECK(endpoint_hint("db1\xe2\x80\x8b") == "it contains an invisible character, U+200B; remove it");
+    CHECK(endpoint_hint("db1\xe2\x80\x8b").starts_with("U+200B cannot be in a host name: remove it"));
     CHECK(endpoint_hint("\xe2\x80\x9c"
-                        "db1\xe2\x80\x9d") == "'\xe2\x80\x9c' (U+201C) is not a plain hyphen or quote: type it again");
+                        "db1\xe2\x80\x9d") == "U+201C is not a plain hyphen or quote: type it again");
 }
 
 } // namespace

@@ -86,6 +86,14 @@ TEST_CASE("text in any script, and emoji, are printed as they are") {
         CHECK(printable(text) == text);
 }
 
+TEST_CASE("blanks of web pages and word processors need escapes, letters do not") {
+    for (char const* const text : {"\u00a0", "a\u00ad", "\u200b", "\u202f", "\u2060", "\u3000", "\ufeff", "\xd8\x9c",
+                                   "\U000e0041", "a\tb", "\xfc"})
+        CHECK(peerkit::needs_escapes(text));
+    for (char const* const text : {"", "a \"b\" \\", "\u00fc", "\u2013", "\u20ac", "\u4e00"})
+        CHECK_FALSE(peerkit::needs_escapes(text));
+}
+
 TEST_CASE("control characters stay where the caller wants them, and a JSON document stays the same document") {
     CHECK(printable("a\nb\x1b", "\n") == "a\nb\\x1B");
     CHECK(printable("{\"a\":\"\xc2\x9b\x7f\"}\n", "\n") == "{\"a\":\"\\u009B\\u007F\"}\n");

@@ -11,9 +11,7 @@
 #include <string_view>
 
 using peerkit::find_invalid_utf8;
-using peerkit::is_unseen;
 using peerkit::utf8_at;
-using namespace std::string_view_literals;
 
 TEST_CASE("a character is read with its code point and size") {
     constexpr std::string_view text = "a\xc3\xbc\xe2\x82\xac\xf0\x9f\x98\x80";
@@ -31,13 +29,6 @@ TEST_CASE("a byte that is not UTF-8 is itself and one byte long") {
         CHECK(utf8_at(text, 0).code == static_cast<unsigned char>(text[0]));
         CHECK(find_invalid_utf8("a" + std::string{text}) == 1);
     }
-}
-
-TEST_CASE("blanks of web pages and word processors are unseen, letters are not") {
-    for (unsigned const code :
-         {0xa0U, 0xadU, 0x200bU, 0x202fU, 0x2060U, 0x3000U, 0xfeffU, 0x61cU, 0x2066U, 0x2069U, 0xe0041U})
-        CHECK(is_unseen(code));
-    for (unsigned const code : {0x20U, 0x41U, 0xfcU, 0x2013U, 0x20acU, 0x4e00U}) CHECK_FALSE(is_unseen(code));
 }
 
 TEST_CASE("the first byte that is not UTF-8 is found") {
@@ -67,11 +58,7 @@ TEST_CASE("the first byte that is not UTF-8 is found") {
     }
 }
 
-TEST_CASE("a byte-order mark has three bytes, and UTF-16 is recognised with and without one") {
+TEST_CASE("a byte-order mark has three bytes") {
     CHECK(peerkit::byte_order_mark("\xef\xbb\xbftext") == 3);
     CHECK(peerkit::byte_order_mark("text") == 0);
-    for (std::string_view const text : {"\xff\xfe"sv, "\xfe\xff"sv, "a\0b\0"sv, "\0a\0b"sv})
-        CHECK(peerkit::looks_like_utf16(text));
-    for (std::string_view const text : {""sv, "a"sv, "ab"sv, "\xef\xbb\xbf"sv})
-        CHECK_FALSE(peerkit::looks_like_utf16(text));
 }

@@ -88,14 +88,14 @@ TEST_CASE("a hash at the start of a word begins a comment up to the end of the l
           texts{"db1:9000", "db3:9000 zone=a"});
 }
 
-TEST_CASE("a byte-order mark of UTF-8 is skipped; UTF-16 is named as such") {
+TEST_CASE("a byte-order mark of UTF-8 is skipped; UTF-16 is refused") {
     CHECK(printed(peers("\xef\xbb\xbf"
                         "db1")) == texts{"db1:9000"});
     auto const utf16 = parse_peers(std::string_view{"\xff\xfe"
                                                     "d\0b\0",
                                                     6});
     REQUIRE_FALSE(utf16);
-    CHECK(utf16.error() == discovery_error::utf16_document);
+    CHECK(utf16.error() == discovery_error::invalid_utf8);
 }
 
 TEST_CASE("a refused entry is reported with line, offset and reason, and hides no other") {
@@ -213,7 +213,8 @@ TEST_CASE("a list that is too long is explained with its length and the limit") 
     CHECK(discovery::explain_peers(parse_peers(text).error()) == "1100 entries; the limit is 1024");
     discovery::peers_text_options const small{.max_bytes = 4};
     CHECK(discovery::explain_peers(parse_peers("abcde", small).error(), small) == "5 bytes; the limit is 4");
-    CHECK(discovery::explain_peers(parse_peers("\xff\xfe").error()) == "it is UTF-16: save it as UTF-8");
+    CHECK(discovery::explain_peers(parse_peers({"d\0", 2}).error()) ==
+          "it is not valid UTF-8 text at byte 1: save it as UTF-8");
 }
 
 TEST_CASE("a text longer than its limit is an error with its size") {
@@ -253,8 +254,6 @@ texts told(std::string_view text) {
 
 TEST_CASE("lists of other programs are read as meant") {
     CHECK(told("10.0.0.1:9000;10.0.0.2:9100; db3") == texts{"10.0.0.1:9000", "10.0.0.2:9100", "db3:9000"});
-    CHECK(told("- 10.0.0.1\n  - 10.0.0.2 zone=a\r\n-\tdb3") ==
-          texts{"10.0.0.1:9000", "10.0.0.2:9000 zone=a", "db3:9000"});
     CHECK(told("\"192.0.2.7:9100\", 'db1'") == texts{"192.0.2.7:9100", "db1:9000"});
     CHECK(told("\"192.0.2.7,192.0.2.8 zone=a\"") == texts{"192.0.2.7:9000", "192.0.2.8:9000 zone=a"});
     CHECK(told("'db1 note=\"rack 3\"'") == texts{"db1:9000 note=\"rack 3\""});
@@ -264,7 +263,6 @@ TEST_CASE("lists of other programs are read as meant") {
 TEST_CASE("a semicolon between labels separates them and is in no value") {
     CHECK(told("192.0.2.7:9100 zone=a; role=db") == texts{"192.0.2.7:9100 zone=a role=db"});
     CHECK(told("db1 zone=a;") == texts{"db1:9000 zone=a"});
-    CHECK(told("db1 zone=a\xc2\xa0") == texts{"db1:9000 zone=a"});
     CHECK(told("db1 zone=\"a;b\"") == texts{"db1:9000 zone=\"a;b\""});
     CHECK(told("db1 zone=a;role=db") ==
           texts{"! db1 zone=a;role=db: write key=\"value\" with double quotes, and separate labels with spaces"});
@@ -280,7 +278,7 @@ TEST_CASE("a label 'port' with a number is the port of an entry without one") {
 }
 
 TEST_CASE("a number behind a peer is refused together with it, and the right form shown") {
-    for (std::string const between : {" ", ", ", ",", ";", "\t", "\xc2\xa0"}) {
+    for (std::string const between : {" ", ", ", ",", ";", "\t"}) {
         std::string const entry = "192.0.2.7" + between + "9100";
         CHECK(told("db1 " + entry + ", db2") ==
               texts{"db1:9000", "db2:9000", "! " + entry + ": write host:port, as in 192.0.2.7:9100"});
@@ -302,17 +300,23 @@ TEST_CASE("an IPv6 address that may end in a port is read as an address and doub
     }
 }
 
-TEST_CASE("files of every system read alike: LF, CRLF, CR, a byte-order mark, no-break spaces") {
+TEST_CASE("files of every system read alike: LF, CRLF, CR, a byte-order mark") {
     texts const wanted{"10.0.0.1:9000 zone=a", "db2:9100"};
     CHECK(told("# site A\n10.0.0.1 zone=a\ndb2:9100\n") == wanted);
     CHECK(told("# site A\r\n10.0.0.1 zone=a\r\ndb2:9100\r\n") == wanted);
     CHECK(told("# site A\r10.0.0.1 zone=a\rdb2:9100\r") == wanted);
-    CHECK(told("\xef\xbb\xbf- 10.0.0.1 zone=a\n\xef\xbb\xbf"
-               "db2:9100") == wanted);
-    CHECK(told("10.0.0.1\xc2\xa0zone=a \xc2\xa0\n\xe2\x80\x8b"
-               "db2:9100") == wanted);
+    CHECK(told("\ufeff10.0.0.1 zone=a\ndb2:9100") == wanted);
     CHECK(peers("a\rb:0").refused.at(0).line == 2);
-    CHECK(parse_peers(std::string_view{"d\0b\0", 4}).error() == discovery_error::utf16_document);
+    CHECK(parse_peers(std::string_view{"d\0b\0", 4}).error() == discovery_error::invalid_utf8);
+}
+
+TEST_CASE("no-break spaces and zero-width characters refuse their entry, whose message shows them") {
+    for (char const* const text :
+         {"db1\u00a0db2", "db1\u00a0zone=a", "\u200bdb1", "db1 zone=a\u00a0role=db", "\n\ufeffdb1"}) {
+        CAPTURE(text);
+        CHECK(peers(text).entries.empty());
+        CHECK(to_string(peers(text).refused.at(0)).find("\\u") != std::string::npos);
+    }
 }
 
 TEST_CASE("text that is not UTF-8 is refused in labels and hosts, and no matter in comments") {

@@ -213,9 +213,9 @@ TEST_CASE("a UTF-8 byte order mark is skipped and counted in positions") {
     CHECK(refusal("\xEF\xBB\xBF{} x").position() == 6);
 }
 
-TEST_CASE("UTF-16, as PowerShell writes it, is reported as such") {
-    CHECK(refusal(file("odd_utf16le_bom.json")) == discovery_error::utf16_document);
-    CHECK(refusal(file("odd_utf16be_bom.json")) == discovery_error::utf16_document);
+TEST_CASE("UTF-16, as PowerShell writes it, is refused as invalid UTF-8") {
+    CHECK(refusal(file("odd_utf16le_bom.json")) == discovery_error::invalid_utf8);
+    CHECK(refusal(file("odd_utf16be_bom.json")) == discovery_error::invalid_utf8);
 }
 
 TEST_CASE("a display name that swallowed its closing quote is reported as invalid JSON") {

@@ -111,14 +111,14 @@ TEST_CASE("an oversized file or a directory is rejected") {
     CHECK(read.error() == peerkit::discovery::discovery_error::too_large);
 }
 
-TEST_CASE("a UTF-16 file is reported as such") {
+TEST_CASE("a UTF-16 file is reported as invalid UTF-8") {
     tests::scratch_directory const scratch;
     std::string text = "\xff\xfe";
     for (char const c : first_id) text.append({c, '\0'});
     scratch.write("allow", text);
     node_id_file file{scratch.path("allow"), node_id_file::use::allowed};
     CHECK_FALSE(file.read());
-    CHECK(file.fault() == scratch.path("allow") + ": it is UTF-16: save it as UTF-8");
+    CHECK(file.fault() == scratch.path("allow") + ":1: it is not valid UTF-8: save it as UTF-8");
 }
 
 TEST_CASE("a pipe is read once and shared by all its readers") {

@@ -40,7 +40,7 @@ TEST_CASE("a file that is not PEM is named with what it is") {
     CHECK(told("\x30\x82\x01\x0a\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02") == pkcs7);
     CHECK(told("-----BEGIN PKCS7-----\nTUlJ\n-----END PKCS7-----\n") == pkcs7);
     CHECK(told("\xef\xbb\xbf" + certificate) == "it begins with a byte-order mark: remove the mark");
-    CHECK(told("\xff\xfe-\0") == "it is UTF-16: save it as UTF-8");
+    CHECK(told("\xff\xfe-\0") == "it is not valid UTF-8: save it as UTF-8");
     CHECK(told("-----BEGIN X509 CRL-----\n") == "it holds \"X509 CRL\" and no CERTIFICATE");
     CHECK(told("secret") == "its format is not recognised");
 }

@@ -190,7 +190,7 @@ discovery::provider_text describe_strategy(run_settings const& s, reader const& 
     for (std::string const& mode : modes) {
         discovery::provider_text part = describe_mode(s, mode);
         if (mode == "static") check_peers(d, given);
-        if (auto const ready = providers.make(part, {.port = d.port}); !ready)
+        if (auto const ready = providers.make(part, {.port = d.port, .yaml = program_settings::yaml_reader()}); !ready)
             refuse_mode(d, part, ready.error(), given);
         made.parts.push_back(std::move(part));
     }
@@ -220,6 +220,7 @@ discovery::any_strategy make_strategy(run_settings const& settings) {
     discovery_settings const& d = settings.discovery;
     discovery::strategy_context context;
     context.port = d.port;
+    context.yaml = program_settings::yaml_reader();
     context.seed = std::random_device{}();
     if (char const* const place = std::getenv("TS_SOCKET"); place != nullptr && *place != '\0') {
         context.tailscale_sockets = {place};

@@ -9,6 +9,7 @@
 
 #include <peerkit/core/address_class.hpp>
 #include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/explain.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/wire/record.hpp>
 
@@ -264,7 +265,7 @@ private:
             auto const text = read_text(value, path, faults_);
             if (!text) return;
             try {
-                if (program_settings::has_unseen(*text))
+                if (peerkit::needs_escapes(*text))
                     refuse(shown(*text) + " contains a newline, a tab or another invisible character; remove it");
                 use(*text);
             } catch (program_settings::refusal const& why) {

@@ -61,10 +61,9 @@ PEERKIT_DECL std::string doubt_about_port(std::string_view text) {
 [[nodiscard]] inline std::string hint_for_letter(std::string_view text, std::size_t at) {
     utf8_character const c = utf8_at(text, at);
     if (!c.valid) return "the text is not UTF-8";
-    if (is_unseen(c.code)) return "it contains an invisible character, " + code_name(c.code) + "; remove it";
-    std::string const shown = "'" + std::string{text.substr(at, c.size)} + "' (" + code_name(c.code) + ")";
-    if (c.code >= 0x2010 && c.code <= 0x201f) return shown + " is not a plain hyphen or quote: type it again";
-    return shown + " cannot be in a host name: write the name's ASCII form, which begins with xn--";
+    std::string const name = code_name(c.code);
+    if (c.code >= 0x2010 && c.code <= 0x201f) return name + " is not a plain hyphen or quote: type it again";
+    return name + " cannot be in a host name: remove it, or write the name's ASCII form, which begins with xn--";
 }
 
 } // namespace detail

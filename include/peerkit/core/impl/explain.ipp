@@ -9,13 +9,30 @@ PEERKIT_BEGIN_NAMESPACE
 
 namespace detail {
 
+/// Whether a code point is a blank outside ASCII, such as the no-break space U+00A0.
+[[nodiscard]] constexpr bool is_wide_blank(std::uint32_t code) noexcept {
+    return code == 0xa0 || code == 0x1680 || (code >= 0x2000 && code <= 0x200a) || code == 0x202f || code == 0x205f ||
+           code == 0x3000;
+}
+
+/// Whether a code point could hide or reorder text in a log: a soft hyphen, a zero-width character, a byte-order mark,
+/// a mark of text direction, or a tag.
+[[nodiscard]] constexpr bool is_format_control(std::uint32_t code) noexcept {
+    return code == 0xad || code == 0x61c || code == 0x115f || code == 0x1160 || code == 0x180e ||
+           (code >= 0x200b && code <= 0x200f) || (code >= 0x2028 && code <= 0x202e) ||
+           (code >= 0x2060 && code <= 0x206f) || code == 0x3164 || code == 0xfeff || code == 0xffa0 ||
+           (code >= 0xfff9 && code <= 0xfffb) || (code >= 0xe0000 && code <= 0xe007f);
+}
+
 /// Whether the zero-width joiner or non-joiner at `at` stands between two letters or signs outside ASCII: Persian and
 /// Hindi are written with them, and many emoji.
 [[nodiscard]] inline bool joins_signs(std::string_view text, std::size_t at, utf8_character const& joiner) noexcept {
     if ((joiner.code != 0x200c && joiner.code != 0x200d) || at == 0 || at + joiner.size == text.size()) return false;
     std::size_t before = at - 1;
     while (before > 0 && at - before < 4 && (static_cast<unsigned char>(text[before]) & 0xc0U) == 0x80) --before;
-    auto const is_sign = [](utf8_character const& c) { return c.valid && c.code >= 0xa0 && !is_unseen(c.code); };
+    auto const is_sign = [](utf8_character const& c) {
+        return c.valid && c.code >= 0xa0 && !is_wide_blank(c.code) && !is_format_control(c.code);
+    };
     return is_sign(utf8_at(text, before)) && is_sign(utf8_at(text, at + joiner.size));
 }
 
@@ -27,8 +44,8 @@ inline std::size_t append_shown(std::string_view text, std::size_t at, bool esca
         to += "\\u";
         for (unsigned shift = 16; shift > 0;) to += digits[unit >> (shift -= 4) & 15U];
     };
-    bool const blank = is_wide_blank(c.code) && !escapes_blanks;
-    bool const hidden = (c.code >= 0x7f && c.code < 0xa0) || (is_unseen(c.code) && !blank && !joins_signs(text, at, c));
+    bool const hidden = (c.code >= 0x7f && c.code < 0xa0) || (escapes_blanks && is_wide_blank(c.code)) ||
+                        (is_format_control(c.code) && !joins_signs(text, at, c));
     if (c.valid && c.code == '\n') {
         to += "\\n";
     } else if (c.valid && c.code == '\r') {

@@ -187,7 +187,6 @@ namespace detail {
 /// after its end, nesting deeper than `max_depth`. Returns none if the outline is sound; the fault is then inside a
 /// value. For documents that a parser refused: reads every byte once, and knows no more grammar than that.
 [[nodiscard]] inline std::optional<error> find_json_fault(std::string_view text, std::size_t max_depth) {
-    if (looks_like_utf16(text)) return error{discovery_error::utf16_document};
     std::size_t at = byte_order_mark(text);
     auto const blank = [](char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; };
     while (at < text.size() && blank(text[at])) ++at;

@@ -40,13 +40,6 @@ namespace detail {
 /// @par Errors `too_long` (the value, or one label too many), `bad_character` (position: in the value), `duplicate_key`
 [[nodiscard]] PEERKIT_DECL result<void> add_label(peer_entry& to, label one);
 
-/// Returns the size of the character at `at` if it cannot be seen; 0 for any other.
-[[nodiscard]] constexpr std::size_t unseen_at(std::string_view text, std::size_t at) noexcept {
-    if (static_cast<unsigned char>(text[at]) < 0x80) return 0;
-    utf8_character const c = utf8_at(text, at);
-    return c.valid && is_unseen(c.code) ? c.size : 0;
-}
-
 /// Reads entries word by word. Linear in the text, whatever it holds.
 class peer_words {
 public:
@@ -69,10 +62,7 @@ private:
     }
     [[nodiscard]] constexpr bool ends_word(std::size_t at) const noexcept {
         char const c = text_[at];
-        if (is_blank(c) || c == ',' || at == closing_) return true;
-        if (static_cast<unsigned char>(c) < 0x80) return false;
-        utf8_character const wide = utf8_at(text_, at);
-        return wide.valid && is_wide_blank(wide.code);
+        return is_blank(c) || c == ',' || at == closing_;
     }
     [[nodiscard]] constexpr bool ends_value(std::size_t at) const noexcept {
         char const c = text_[at];
@@ -97,7 +87,7 @@ private:
     PEERKIT_DECL void take_port(std::string const& value);
     /// Goes to the end of the word in any case.
     [[nodiscard]] PEERKIT_DECL result<void> read_value(std::string& value);
-    /// A ';' or a no-break space after the value separates, as a space does. Within the value it is refused, because
+    /// A ';' after the value separates, as a space does. Within the value it is refused, because
     /// "a;role=db" may be one value or two labels.
     [[nodiscard]] PEERKIT_DECL result<void> read_plain_value(std::string& value);
     /// The position of a check of one word, said of the entry.

@@ -19,11 +19,15 @@ namespace discovery {
 
 namespace detail {
 
+/// How many bytes of an entry a message shows.
+inline constexpr std::size_t max_shown_entry = 128;
+
 /// Where an entry is written.
 struct entry_place {
     std::size_t offset = 0;  ///< in the whole text
     std::size_t line = 1;    ///< from 1
-    std::string_view text{}; ///< the entry; only its first 128 bytes, up to the end of its line, are kept
+    std::string_view text{}; ///< the entry; only its start, up to the end of its line, is kept
+    std::size_t column = 0;  ///< from 1; 0: not known
 };
 
 /// The entries of a list in the order in which they are read. Those beyond the limit are only counted.
@@ -68,8 +72,8 @@ public:
 
 private:
     [[nodiscard]] refused_entry told(entry_place const& at, error const& why, std::string advice) const {
-        std::string_view const text = at.text.substr(0, at.text.find_first_of("\r\n")).substr(0, 128);
-        return {count_, at.offset, std::string{text}, why, at.line, std::move(advice)};
+        std::string_view const text = at.text.substr(0, at.text.find_first_of("\r\n")).substr(0, max_shown_entry);
+        return {count_, at.offset, std::string{text}, why, at.line, std::move(advice), at.column};
     }
 
     parsed_peers made_;

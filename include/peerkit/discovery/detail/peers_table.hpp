@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Reads peers whose values have names: the rows of a table, as spreadsheets save it, and the mappings of YAML and JSON.
+// Reads tables of peers, as spreadsheets save them.
 #ifndef PEERKIT_DISCOVERY_DETAIL_PEERS_TABLE_HPP
 #define PEERKIT_DISCOVERY_DETAIL_PEERS_TABLE_HPP
 
@@ -8,7 +8,6 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
-#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/peer_words.hpp>
 #include <peerkit/discovery/detail/peers_found.hpp>
@@ -28,8 +27,6 @@ PEERKIT_BEGIN_NAMESPACE
 
 namespace discovery {
 namespace detail {
-
-// ---- Peers with named values: rows of a table, and mappings of YAML ------------------------------------------------
 
 /// What the names of columns are compared with, in the order in which they are preferred.
 inline constexpr std::array<std::string_view, 20> host_names{
@@ -56,8 +53,6 @@ enum class host_heading : std::uint8_t {
 
 /// Case, blanks and signs do not matter.
 [[nodiscard]] PEERKIT_DECL host_heading heading_kind(std::string_view name);
-/// Returns true for names that stand above several hosts, such as "peers".
-[[nodiscard]] PEERKIT_DECL bool heads_a_list(std::string_view name);
 
 /// The names of values, and which of them are the host and the port.
 class peer_row {
@@ -69,10 +64,6 @@ public:
     [[nodiscard]] std::vector<std::string> const& names() const noexcept { return names_; }
     [[nodiscard]] host_heading has_host() const noexcept { return host_; }
     [[nodiscard]] bool has_port() const noexcept { return port_ != names_.size(); }
-    /// Returns true if there is a host, and not only a "name", which other things have as well.
-    [[nodiscard]] bool is_surely_peer() const noexcept {
-        return host_ == host_heading::yes && names_[hosts_.front()] != "name";
-    }
 
     /// Returns true if there is a host among the values, and a name for each of them.
     [[nodiscard]] bool fits(std::vector<std::string> const& values) const noexcept {
@@ -94,8 +85,6 @@ private:
     std::size_t port_ = 0;
     host_heading host_ = host_heading::no;
 };
-
-// ---- Tables ---------------------------------------------------------------------------------------------------------
 
 /// What a table of peers has in its columns.
 struct table_columns {

@@ -77,7 +77,8 @@ PEERKIT_DECL std::vector<notice> entry_source::tell(std::vector<refused_entry> c
             told.push_back({notice::severity::warning, what, std::move(where), true});
             break;
         }
-        if (many_lines) where.append(":").append(std::to_string(one.line));
+        if (many_lines || one.column != 0) where.append(":").append(std::to_string(one.line));
+        if (one.column != 0) where.append(":").append(std::to_string(one.column));
         told.push_back({notice::severity::warning, what, to_string(one, where), true});
     }
     return told;

@@ -26,6 +26,8 @@ namespace detail {
 inline constexpr provider_key port_key{"port", option_kind::port, "port for peers listed without one"};
 inline constexpr auto resolve_timeout_key =
     time_key("resolve_timeout", "timeout for resolving a host name (default: 5s)");
+inline constexpr auto format_key =
+    choice_key("format", "format of the list (default: by the file's extension, or plain)", "plain|yaml|json");
 inline constexpr auto family_key = choice_key("family", "address families to query (default: both)", "both|v4|v6");
 inline constexpr auto query_timeout_key = time_key("query_timeout", "timeout per query (default: 1s)");
 inline constexpr auto query_tries_key = number_key("query_tries", "attempts per query (default: 2)", 1, 100);
@@ -38,6 +40,14 @@ void take_list_options(Options& into, provider_values const& options, strategy_c
     into.default_port = options.port("port", context.port);
     into.resolve_timeout = options.duration_of("resolve_timeout", into.resolve_timeout);
     into.self = context.self;
+}
+/// Sets the options of strategies whose lists may be YAML or JSON.
+template <typename Options>
+void take_format(Options& into, provider_values const& options, strategy_context const& context) {
+    into.yaml = context.yaml;
+    if (!options.has("format")) return;
+    std::string const format = options.text("format");
+    into.format = format == "yaml" ? peers_format::yaml : format == "json" ? peers_format::json : peers_format::plain;
 }
 /// Sets the options that all strategies with DNS lookups have.
 template <typename Options>
@@ -83,10 +93,14 @@ template <typename S>
 [[nodiscard]] inline provider file_provider() {
     return {{.name = "file",
              .help = "peers in a file, watched for changes",
-             .keys = {{.name = "path", .help = "path to the file", .required = true}, port_key, resolve_timeout_key}},
+             .keys = {{.name = "path", .help = "path to the file", .required = true},
+                      port_key,
+                      resolve_timeout_key,
+                      format_key}},
             [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
                 peers_file_options made{.path = options.text("path")};
                 take_list_options(made, options, context);
+                take_format(made, options, context);
                 return made_or(peers_file::create(std::move(made)), options);
             }};
 }
@@ -96,11 +110,13 @@ template <typename S>
              .help = "peers in an environment variable",
              .keys = {{.name = "variable", .help = "variable name (default: PEERKIT_PEERS)"},
                       port_key,
-                      resolve_timeout_key}},
+                      resolve_timeout_key,
+                      format_key}},
             [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
                 peers_environment_options made;
                 made.variable = options.text("variable", made.variable);
                 take_list_options(made, options, context);
+                take_format(made, options, context);
                 return made_or(peers_environment::create(std::move(made)), options);
             }};
 }
@@ -114,11 +130,13 @@ template <typename S>
                        .required = true},
                       time_key("run_timeout", "kill the program after this long (default: 8s)"),
                       port_key,
-                      resolve_timeout_key}},
+                      resolve_timeout_key,
+                      format_key}},
             [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
                 peers_command_options made{.argv = options.words("run")};
                 made.timeout = options.duration_of("run_timeout", made.timeout);
                 take_list_options(made, options, context);
+                take_format(made, options, context);
                 return made_or(peers_command::create(std::move(made)), options);
             }};
 }

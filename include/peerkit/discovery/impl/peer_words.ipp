@@ -66,8 +66,6 @@ PEERKIT_DECL void peer_words::read(std::size_t begin, std::size_t end, std::size
             ++at_;
         } else if (c == '#' || (c == '/' && text_.substr(at_, 3) == "// ")) {
             break; // a comment
-        } else if (std::size_t const unseen = unseen_at(text_, at_); unseen != 0) {
-            at_ += unseen;
         } else if ((c == '"' || c == '\'') && closing_ == std::string_view::npos) {
             open_quote();
         } else {
@@ -182,13 +180,15 @@ PEERKIT_DECL result<void> peer_words::read_plain_value(std::string& value) {
     std::size_t const begin = at_;
     while (at_ < text_.size() && !ends_value(at_)) ++at_;
     value = text_.substr(begin, at_ - begin);
-    while (value.ends_with(';') || value.ends_with("\xc2\xa0"))
-        value.resize(value.size() - (value.back() == ';' ? 1 : 2));
+    while (value.ends_with(';')) value.pop_back();
     for (std::size_t i = begin; i < begin + value.size(); ++i) {
         bool const first_quote = i == begin && text_[i] == '\'';
-        if (text_[i] == '"' || text_[i] == ';' || first_quote || unseen_at(text_, i) != 0)
+        if (text_[i] == '"' || text_[i] == ';' || first_quote)
             return fail(core_error::bad_character, i - begin_, "quotes");
     }
+    // A no-break space would silently join two labels. `add_label` names control characters and other encodings.
+    if (!find_invalid_utf8(value) && check_text(value, value.size(), "") && needs_escapes(value))
+        return fail(core_error::bad_character, begin - begin_, "quotes");
     return {};
 }
 

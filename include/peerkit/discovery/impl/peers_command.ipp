@@ -13,6 +13,8 @@ PEERKIT_DECL result<peers_command> peers_command::create(peers_command_options o
         return detail::refuse_option("peers_command.argv", "command");
     if (options.timeout <= duration::zero()) return detail::refuse_option("peers_command", "timeout");
     if (options.default_port == 0) return detail::refuse_option("peers_command.default_port", "default port");
+    if (options.format != peers_format::plain && options.yaml == nullptr)
+        return detail::refuse("peers_command.yaml", {discovery_error::no_yaml_reader, 0, "format"});
     return peers_command{std::move(options)};
 }
 
@@ -31,7 +33,7 @@ PEERKIT_DECL step peers_command::resume(ticket which, outcome got, time_point no
 PEERKIT_DECL peers_command::peers_command(peers_command_options&& options)
     : command_{std::move(options.argv), options.timeout, options.max_bytes},
       source_{lookup_options_of(options, provenance::command),
-              {options.default_port, options.max_entries, options.max_bytes}} {}
+              {options.default_port, options.max_entries, options.max_bytes, options.format, options.yaml}} {}
 
 } // namespace discovery
 PEERKIT_END_NAMESPACE

@@ -12,6 +12,8 @@ PEERKIT_DECL result<peers_environment> peers_environment::create(peers_environme
     if (options.variable.empty() || options.variable.find_first_of(std::string_view{"=\0", 2}) != std::string::npos)
         return detail::refuse_option("peers_environment", "variable");
     if (options.default_port == 0) return detail::refuse_option("peers_environment.default_port", "default port");
+    if (options.format != peers_format::plain && options.yaml == nullptr)
+        return detail::refuse("peers_environment.yaml", {discovery_error::no_yaml_reader, 0, "format"});
     return peers_environment{std::move(options)};
 }
 
@@ -28,9 +30,11 @@ PEERKIT_DECL step peers_environment::resume(ticket which, outcome got, time_poin
 }
 
 PEERKIT_DECL peers_environment::peers_environment(peers_environment_options&& options)
-    : variable_{std::move(options.variable)},
-      source_{lookup_options_of(options, provenance::environment),
-              {.default_port = options.default_port, .max_entries = options.max_entries}} {}
+    : variable_{std::move(options.variable)}, source_{lookup_options_of(options, provenance::environment),
+                                                      {.default_port = options.default_port,
+                                                       .max_entries = options.max_entries,
+                                                       .format = options.format,
+                                                       .yaml = options.yaml}} {}
 
 } // namespace discovery
 PEERKIT_END_NAMESPACE

@@ -26,13 +26,6 @@ PEERKIT_DECL host_heading heading_kind(std::string_view name) {
     return may_be_host && !has_capital(name) ? host_heading::maybe : host_heading::yes;
 }
 
-PEERKIT_DECL bool heads_a_list(std::string_view name) {
-    std::string const bare = bare_name(name);
-    constexpr std::array<std::string_view, 8> all{"peers",   "hosts",   "nodes",     "servers",
-                                                  "members", "targets", "addresses", "machines"};
-    return std::find(all.begin(), all.end(), bare) != all.end();
-}
-
 PEERKIT_DECL peer_row::peer_row(std::vector<std::string> names) : names_{std::move(names)}, port_{names_.size()} {
     std::vector<std::string> bare;
     for (std::string const& name : names_) bare.push_back(bare_name(name));
@@ -160,7 +153,7 @@ PEERKIT_DECL void table_line::take_quoted(std::string_view quoted) {
 
 PEERKIT_DECL std::optional<table_columns> find_columns(std::string_view text) {
     constexpr std::size_t most_lines = 8;
-    std::size_t at = byte_order_mark(text);
+    std::size_t at = 0;
     for (std::size_t line = 1; line <= most_lines && at < text.size(); ++line) {
         std::string_view const whole = text.substr(at, text.find_first_of("\r\n", at) - at);
         if (whole.size() == text.size() - at) return std::nullopt; // nothing follows: hosts called "host" and "port"
@@ -191,7 +184,7 @@ PEERKIT_DECL std::optional<table_columns> find_columns(std::string_view text) {
 PEERKIT_DECL result<parsed_peers> read_table(std::string_view text, peers_text_options const& options,
                                              table_columns const& columns) {
     peers_found found{options.max_entries};
-    std::size_t at = byte_order_mark(text);
+    std::size_t at = 0;
     for (std::size_t line = 1; at < text.size();) {
         std::size_t const begin = at;
         table_line row{text, at, columns.separator};

@@ -33,7 +33,6 @@ PEERKIT_DECL result<void> tailscale_status_parser::read(simdjson::padded_string_
     out.clear();
     if (document.size() > filter.max_document) return fail(discovery_error::too_large, document.size(), "document");
     std::string_view const text{document.data(), document.size()};
-    if (looks_like_utf16(text)) return fail(discovery_error::utf16_document);
     std::size_t const mark = byte_order_mark(text);
     text_ = text.substr(mark);
     lacks_ = lacks;

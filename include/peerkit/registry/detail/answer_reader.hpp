@@ -56,7 +56,7 @@ public:
     explicit answer_reader(std::size_t max_body = max_answer_body, std::size_t max_rows = 100'000) noexcept
         : max_body_{max_body}, max_rows_{max_rows} {}
 
-    /// @par Errors `discovery_error`: `too_large`, `empty_document`, `utf16_document`, `invalid_utf8`, `not_json`,
+    /// @par Errors `discovery_error`: `too_large`, `empty_document`, `invalid_utf8`, `not_json`,
     /// `not_an_object`, `trailing_bytes`, `too_deep`, `wrong_type`; `registry_error::malformed` for a value out of its
     /// bounds; position: an offset. After an error `out` is empty.
     [[nodiscard]] result<void> read(std::string_view body, answer& out) {

@@ -3,6 +3,7 @@
 #include <peerkit/discovery/peers_text.hpp>
 
 #include <peerkit/core/rng.hpp>
+#include <peerkit/discovery/peers_yaml.hpp>
 
 #include <doctest/doctest.h>
 
@@ -19,8 +20,8 @@ namespace discovery = peerkit::discovery;
 using texts = std::vector<std::string>;
 
 /// Entries as printed, then the advice for refused ("!") and doubtful ("?") ones.
-texts read_list(std::string_view text) {
-    auto const list = discovery::parse_peers(text);
+texts read_list(std::string_view text, discovery::peers_format format = discovery::peers_format::plain) {
+    auto const list = discovery::parse_peers(text, {.format = format, .yaml = discovery::libyaml});
     REQUIRE(list);
     texts all;
     for (auto const& entry : list->entries) all.push_back(to_string(entry));
@@ -129,36 +130,11 @@ TEST_CASE("quotes, comments, wrapped lines and line endings do not change what a
         text.pop_back();
         text = writer.saved(text);
         CAPTURE(text);
-        REQUIRE(read_list(text) == wanted);
+        auto const reader = in == format::json                           ? discovery::peers_format::json
+                            : in == format::plain || in == format::table ? discovery::peers_format::plain
+                                                                         : discovery::peers_format::yaml;
+        REQUIRE(read_list(text, reader) == wanted);
     }
-}
-
-TEST_CASE("block scalars and escaped line breaks are values, not peers") {
-    texts const wanted{"db1:9000 note=\"rack left\"", "db2:9000"};
-    CHECK(read_list("- host: db1\n  note: |  # x\n    rack\n    left\n- host: db2\n") == wanted);
-    CHECK(read_list("- host: db1\n  note: >-\n    rack\n    left\n\n- host: db2\n") == wanted);
-    CHECK(read_list("- host: db1\n  note: \"ra\\\n    ck\\\n    \\ left\"\n- host: db2\n") == wanted);
-    CHECK(read_list("peers: |\n  db1 note=\"rack left\"\n  db2\n") == wanted);
-}
-
-TEST_CASE("keys may have underscores, slashes and a blank before the colon") {
-    CHECK(read_list("- targets: [db1]\n  labels:\n    __scheme__: https\n    app.io/name : db\n") ==
-          texts{"db1:9000 __scheme__=https app.io/name=db"});
-}
-
-TEST_CASE("YAML that cannot be read as meant is refused with the reason") {
-    auto const is_refused = [](std::string_view text, std::string_view reason) {
-        texts const all = read_list(text);
-        return all.back().starts_with('!') && all.back().find(reason) != std::string::npos;
-    };
-    CHECK(is_refused("- {host: db1, zone: &z a}\n- host: db2\n  zone: *z\n", "aliases"));
-    CHECK(is_refused("- targets: [db1]\n  labels: *common\n", "aliases"));
-    CHECK(is_refused("- targets: [db1]\n  labels: {zone: *z}\n", "aliases"));
-    CHECK(is_refused("- <<: *defaults\n  host: db1\n", "merge keys"));
-    CHECK(is_refused("- host: db1\n  <<: [*a, *b]\n", "merge keys"));
-    CHECK(is_refused("- host: db1\n  zone: !Ref Zone\n", "tags"));
-    CHECK(is_refused("- host: db1\n  zone: 'a\n- host: 'db2'\n", "closing quote"));
-    CHECK(is_refused("- host: db1\n  zone: \"a\" b\n", "closing quote"));
 }
 
 TEST_CASE("a '#' in a table cell without quotes is text, with a warning if it looks like a comment") {

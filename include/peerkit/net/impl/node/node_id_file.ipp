@@ -4,7 +4,6 @@
 #define PEERKIT_NET_IMPL_NODE_NODE_ID_FILE_IPP
 
 #include <peerkit/core/node_id_list.hpp>
-#include <peerkit/core/utf8.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/detail/io/file_read.hpp>
 #include <peerkit/net/node_id_file.hpp>
@@ -34,8 +33,6 @@ PEERKIT_DECL result<void> node_id_file::read() {
     }
     auto ids = parse_node_ids(*contents);
     if (!ids || ids->empty()) salvage(*contents);
-    if (looks_like_utf16(*contents))
-        return reject(discovery::discovery_error::utf16_document, path_ + ": it is UTF-16: save it as UTF-8");
     if (!ids) return reject(ids.error(), explain_node_ids(path_, *contents, ids.error()));
     if (ids->empty() && use_ == use::allowed)
         return reject(error{core_error::empty, 0, "allowed nodes"},

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of which names stand above hosts and ports. peers_table.cpp and peers_text/yaml.cpp read whole rows.
+// Tests of which names stand above hosts and ports. peers_table.cpp reads whole rows.
 #include <peerkit/discovery/detail/peers_table.hpp>
 
 #include <doctest/doctest.h>
@@ -20,19 +20,15 @@ TEST_CASE("names above hosts are known however they are written; some may be hos
     CHECK(heading_kind("server") == host_heading::maybe);
     for (char const* const name : {"", "db1", "zone", "hosts.example.org"})
         CHECK(heading_kind(name) == host_heading::no);
-    CHECK(discovery::detail::heads_a_list("Peers"));
-    CHECK_FALSE(discovery::detail::heads_a_list("tags"));
 }
 
 TEST_CASE("a row knows whether it has a host and a port, and which values fit it") {
     peer_row const row{{"zone", "Host", "Port"}};
     CHECK(row.has_host() == host_heading::yes);
     CHECK(row.has_port());
-    CHECK(row.is_surely_peer());
     CHECK(row.fits({"", "db1"}));
     CHECK_FALSE(row.fits({"a"}));
     CHECK_FALSE(row.fits({"a", "db1", "1", "more"}));
-    CHECK_FALSE(peer_row{{"name", "zone"}}.is_surely_peer()); // other things have names, too
     CHECK(peer_row{{"zone"}}.has_host() == host_heading::no);
     CHECK_FALSE(peer_row{{"zone"}}.has_port());
 }
