@@ -51,6 +51,7 @@ struct strategy_context {
     /// Called with each strategy that a provider makes; returns that strategy or a replacement, for example one that
     /// measures it. Empty: not used.
     std::function<any_strategy(any_strategy made, provider_text const& as_written)> around{};
+    yaml_reader yaml = nullptr; ///< `discovery::libyaml`; required for peer lists in YAML and JSON
 };
 
 /// A kind of strategy that texts can name.
@@ -79,7 +80,7 @@ public:
     /// Makes a table with `none`, `first_of` and `all_of`.
     PEERKIT_DECL provider_table();
 
-    /// Adds a provider. One with the name `kubernetes` replaces that of peerkit.
+    /// Adds a provider.
     ///
     /// @par Errors
     /// `duplicate_key` if the name exists, or a key occurs twice or is an option of all strategies, such as `timeout`;

@@ -36,7 +36,7 @@ struct static_list_options {
     std::size_t max_entries = 1024;
 };
 
-/// Finds the peers of a fixed list of addresses and host names, written as `parse_peers` reads it.
+/// Finds the peers of a fixed list of addresses and host names, in the plain format of `parse_peers`.
 ///
 /// Host names are looked up again in every run, all at the same time. If a lookup fails, the strategy reports it and
 /// uses the addresses of the last successful one. A name with several addresses of one family stands for several nodes:
@@ -64,14 +64,6 @@ public:
     [[nodiscard]] PEERKIT_DECL static result<static_list> create(std::initializer_list<std::string> peers,
                                                                  static_list_options options = {},
                                                                  std::vector<refused_entry>* refused = nullptr);
-    /// @}
-    /// Older names of `create`.
-    /// @{
-    [[nodiscard]] PEERKIT_DECL static result<static_list> parse(std::string_view text, static_list_options options = {},
-                                                                std::vector<refused_entry>* refused = nullptr);
-    [[nodiscard]] PEERKIT_DECL static result<static_list> from(std::vector<std::string> const& texts,
-                                                               static_list_options options = {},
-                                                               std::vector<refused_entry>* refused = nullptr);
     /// @}
 
     /// Implements `DiscoveryStrategy`.

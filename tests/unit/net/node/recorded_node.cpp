@@ -49,7 +49,7 @@ TEST_CASE("a node on the net that was recorded does the same again without a net
     auto one = net::node::create(loop.get_executor(), config_of("one"));
     REQUIRE(one);
     auto config = config_of("two");
-    config.discovery = discovery::static_list::parse(one->local().to_string()).value();
+    config.discovery = discovery::static_list::create(one->local().to_string()).value();
     config.recorder = &recorder;
     auto two = net::node::create(loop.get_executor(), std::move(config));
     REQUIRE(two);
