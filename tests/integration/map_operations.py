@@ -6,6 +6,7 @@ import concurrent.futures
 import json
 import pathlib
 import re
+import shutil
 import subprocess
 import urllib.error
 
@@ -13,6 +14,8 @@ from node_data import DataCase
 from replaced_nodes import PATIENCE, PROGRAM, main
 
 MANUAL = pathlib.Path(__file__).resolve().parents[2] / "docs/operate.md"
+# The state directories of four daemons with `--map flags,sessions=2`, killed right after KEYS were written to `sessions`.
+CRASHED = [pathlib.Path(__file__).resolve().parents[1] / f"data/maps/crashed-{release}" for release in ("0.2", "0.3")]
 KEYS = [f"k{number}" for number in range(60)]
 
 
@@ -79,6 +82,19 @@ class Operations(OperationsCase):
         for count in 2, 5:
             self.form(count, "--map", "flags,sessions=2")
             self.roll_out()
+            while self.nodes:
+                self.nodes.pop().kill()
+
+    def test_the_files_of_crashed_clusters_of_earlier_releases_open_whole(self):
+        for stored in CRASHED:
+            with self.subTest(stored.name):
+                copy = shutil.copytree(stored, self.scratch / stored.name)
+                for path in copy.rglob("*"):
+                    path.chmod(0o700 if path.is_dir() else 0o600)
+                for number in range(4):
+                    self.start(number, "--map", "flags,sessions=2", "--state-dir", copy / f"state{number}")
+                self.settle(*range(4))
+                self.assertEqual(self.keys("sessions"), set(KEYS))
             while self.nodes:
                 self.nodes.pop().kill()
 
