@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A cluster with data is upgraded from the real peerkit-node of releases 0.2 to 0.4, live and after a full stop,
-# and rolled back to 0.3 and 0.4.
-"""Needs PEERKIT_EXAMPLES_DIR, and builds the old daemons in release_0_*/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
+# A cluster with data is upgraded from the real peerkit-node of release 0.4, live and after a full stop, and rolled back.
+"""Needs PEERKIT_EXAMPLES_DIR, and builds the old daemon in release_0_4/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
 import collections
 import concurrent.futures
 import functools
@@ -12,22 +11,16 @@ import os
 import subprocess
 import urllib.request
 
-from harness import skipping
 from map_operations import KEYS, OperationsCase
 from replaced_nodes import INSIDE, PATIENCE, PROGRAM, Node, main
-from two_releases import BUILD, build_release
-
-RELEASES = {commit: BUILD.parent / f"release_0_{minor}/peerkit-node"
-            for minor, commit in ((2, "202b56ec"), (3, "a76a4e4a"), (4, "b810400f"))}
+from two_releases import OLD, build_release
 
 
 class Upgrade(OperationsCase):
-    commit = "202b56ec"
-
     def start_old(self, stored, count=4):
         for number in range(count):
             node = Node(self.scratch, number)
-            node.command[0] = RELEASES[self.commit]
+            node.command[0] = OLD
             node.command += ["--map", "flags,sessions=2"]
             node.command += ["--state-dir", self.scratch / f"state{number}of{count}"] if stored else []
             self.nodes.append(node)
@@ -43,15 +36,12 @@ class Upgrade(OperationsCase):
             while self.nodes:
                 self.nodes.pop().kill()
 
-    def test_a_backup_works_or_asks_for_the_upgrade_to_finish(self):
+    def test_a_backup_works_during_the_upgrade(self):
         self.start_old(stored=False)
         self.nodes[0].command[0] = PROGRAM
         self.restart(0)
         self.settle(*range(4))
-        if self.commit == "202b56ec":
-            self.assertIn("upgrade it first", self.call("backup", "sessions", self.scratch / "backup", status=1))
-        else:
-            self.assertIn("0 keys", self.call("backup", "sessions", self.scratch / "backup"))
+        self.assertIn("0 keys", self.call("backup", "sessions", self.scratch / "backup"))
         self.assertIn("0 keys", self.call("backup", "flags", self.scratch / "backup"))
 
     def test_old_and_new_nodes_exchange_topics_in_order(self):
@@ -94,10 +84,6 @@ class Upgrade(OperationsCase):
             self.until(node.alive, "it runs")
         self.settle(*range(4))
         self.assertEqual(self.keys("sessions"), set(KEYS))
-
-
-class UpgradeFrom03(Upgrade):
-    commit, version = "a76a4e4a", "peerkit-node 0.3.0"
 
     def write(self, name, node):
         """Adds, overwrites and erases keys, with TTLs, and increments a counter. Every write must be acknowledged."""
@@ -146,27 +132,23 @@ class UpgradeFrom03(Upgrade):
                 self.increments = collections.Counter()
                 for number in range(4):
                     node = Node(self.scratch, number)
-                    node.command[0] = RELEASES[self.commit]
+                    node.command[0] = OLD
                     node.command += ["--map", "flags,sessions=3,single=1"]
                     node.command += ["--state-dir", self.scratch / f"{mode}{number}"] if mode != "memory" else []
                     node.command += ["--map-keep-on-stop"] if mode == "keep" else []
                     self.launch(node)
                 self.wait_for_maps()
                 self.roll_to(PROGRAM, current)
-                self.roll_to(RELEASES[self.commit], self.version)
+                self.roll_to(OLD, "peerkit-node 0.4.0")
                 self.assertEqual(list(self.scratch.rglob("*quarantined*")), [])
             while self.nodes:
                 self.nodes.pop().kill()
-
-
-class UpgradeFrom04(UpgradeFrom03):
-    commit, version = "b810400f", "peerkit-node 0.4.0"
 
     def test_the_upgrade_steps_can_be_taken_beforehand(self):
         steps = ["--store", "memory", "--map-fail-on-loss", "--api-bind", "127.0.0.1", "--strict"]
         for number in range(3):
             node = Node(self.scratch, number)
-            node.command[0] = RELEASES[self.commit]
+            node.command[0] = OLD
             node.command += ["--map", "flags,sessions=2", *steps]
             self.launch(node)
         self.wait_for_maps()
@@ -182,7 +164,7 @@ class UpgradeFrom04(UpgradeFrom03):
     def test_one_upgraded_node_keeps_lost_keys_from_reading_as_missing(self):
         for number in range(3):
             node = Node(self.scratch, number)
-            node.command[0] = RELEASES[self.commit] if number else PROGRAM
+            node.command[0] = OLD if number else PROGRAM
             node.command += ["--map", "sessions=1"]
             self.launch(node)
         self.wait_for_maps()
@@ -198,9 +180,6 @@ class UpgradeFrom04(UpgradeFrom03):
 
 
 if __name__ == "__main__":
-    for commit, old in RELEASES.items():
-        if INSIDE not in os.environ and PROGRAM.exists() and not old.exists():
-            if os.environ.get("PEERKIT_FULL") != "1":
-                skipping.skip(f"{old} was not built: set PEERKIT_FULL=1")
-            build_release(commit, old.parent)
+    if INSIDE not in os.environ and PROGRAM.exists():
+        build_release()
     main()

@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A cluster of current daemons and those of release 0.3 settles after isolation, flapping, churn and mass failure.
-"""Needs what namespaces.py does, and nft(8). Builds the old daemon in release_0_3/ of PEERKIT_BUILD_DIR if
+# A cluster of current daemons and those of release 0.4 settles after isolation, flapping, churn and mass failure.
+"""Needs what namespaces.py does, and nft(8). Builds the old daemon in release_0_4/ of PEERKIT_BUILD_DIR if
 PEERKIT_FULL=1."""
-import os
 import shutil
 import signal
 import time
@@ -11,9 +10,8 @@ import time
 from address_translation import inside
 from harness import skipping
 from namespaces import PORT, PROGRAM, LabTest, Machine, missing, until
-from two_releases import BUILD, build_release
+from two_releases import OLD, build_release
 
-OLD = BUILD.parent / "release_0_3/peerkit-node"
 QUIET_S = 12  # longer than the interval at which nodes retry dead members
 
 
@@ -123,8 +121,5 @@ class MixedFaults(LabTest):
 if __name__ == "__main__":
     if why := missing() or (None if shutil.which("nft") else "there is no nft(8)"):
         skipping.skip(why)
-    if not OLD.exists():
-        if os.environ.get("PEERKIT_FULL") != "1":
-            skipping.skip(f"{OLD} was not built: set PEERKIT_FULL=1")
-        build_release("a76a4e4a", OLD.parent)
+    build_release()
     skipping.main(verbosity=2)

@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The current send_file example exchanges a file with that of release 0.3, in both directions.
-"""Needs PEERKIT_EXAMPLES_DIR. Builds the old program in release_0_3/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
+# The current send_file example exchanges a file with that of release 0.4, in both directions.
+"""Needs PEERKIT_EXAMPLES_DIR. Builds the old program in release_0_4/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
 import filecmp
-import os
 import pathlib
 import secrets
 import tempfile
@@ -12,7 +11,7 @@ from cluster_examples import EXAMPLES, ExamplesCase
 from harness import skipping
 from two_releases import BUILD, build_release
 
-OLD = BUILD.parent / "release_0_3/send_file"
+OLD = BUILD / "send_file"
 
 
 class MixedStreams(ExamplesCase):
@@ -33,8 +32,5 @@ class MixedStreams(ExamplesCase):
 
 if __name__ == "__main__":
     skipping.skip_unless_built(EXAMPLES / "send_file")
-    if not OLD.exists():
-        if os.environ.get("PEERKIT_FULL") != "1":
-            skipping.skip(f"{OLD} was not built: set PEERKIT_FULL=1")
-        build_release("a76a4e4a", OLD.parent, "example_send_file", OLD.name)
+    build_release(OLD, "example_send_file")
     skipping.main()

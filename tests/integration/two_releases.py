@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A cluster of processes is upgraded from the first release that speaks this version of the protocol, and goes back.
+# A cluster of processes is upgraded from the first release that may share a cluster with this one, and goes back.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it, and the peerkit-node of the commit that
-tests/versions/first_commit.txt names, in first_release/ of PEERKIT_BUILD_DIR; with PEERKIT_FULL=1 it is built there. Exits with 77 if
+tests/versions/first_commit.txt names, in release_0_4/ of PEERKIT_BUILD_DIR; with PEERKIT_FULL=1 it is built there. Exits with 77 if
 one of them, or the history with that commit, is not there."""
 import json
 import os
@@ -18,23 +18,28 @@ from harness import skipping
 from replaced_nodes import INSIDE, PATIENCE, PROGRAM, Node, main
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
-BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve() / "first_release"
-FIRST = BUILD / "peerkit-node"
+BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve() / "release_0_4"
+OLD = BUILD / "peerkit-node"
 
 
-def build_release(commit: str, folder: pathlib.Path, target: str = "peerkit_node", program: str = "peerkit-node") -> None:
-    """Builds a program as it was at a commit, and puts it in the folder."""
-    folder.mkdir(parents=True, exist_ok=True)
-    archive = folder / "source.tar"
+def build_release(program: pathlib.Path = OLD, target: str = "peerkit_node") -> None:
+    """Builds a program of the old release unless it exists. Skips the test unless PEERKIT_FULL=1 allows that."""
+    if program.exists():
+        return
+    if os.environ.get("PEERKIT_FULL") != "1":
+        skipping.skip(f"{program} was not built: set PEERKIT_FULL=1")
+    commit = (SOURCE / "tests/versions/first_commit.txt").read_text().strip()
+    BUILD.mkdir(parents=True, exist_ok=True)
+    archive = BUILD / "source.tar"
     taken = subprocess.run(["git", "-C", SOURCE, "archive", "-o", archive, commit], capture_output=True, text=True)
     if taken.returncode:
         skipping.skip(f"the history of this tree lacks commit {commit}: {taken.stderr.strip()}")
     with tarfile.open(archive) as files:
-        files.extractall(folder / "source")
+        files.extractall(BUILD / "source")
     options = ["-DCMAKE_BUILD_TYPE=None", "-DPEERKIT_BUILD_TESTS=OFF", "-DPEERKIT_BUILD_EXAMPLES=ON"]
-    subprocess.run(["cmake", "-S", folder / "source", "-B", folder / "build", *options], check=True)
-    subprocess.run(["cmake", "--build", folder / "build", "--target", target, "-j", "2"], check=True)
-    (folder / "build/examples" / program).rename(folder / program)
+    subprocess.run(["cmake", "-S", BUILD / "source", "-B", BUILD / "build", *options], check=True)
+    subprocess.run(["cmake", "--build", BUILD / "build", "--target", target, "-j", "2"], check=True)
+    (BUILD / "build/examples" / program.name).rename(program)
 
 
 class TwoReleases(unittest.TestCase):
@@ -79,10 +84,10 @@ class TwoReleases(unittest.TestCase):
 
     def test_a_cluster_is_upgraded_one_node_after_the_other_and_goes_back(self) -> None:
         for node in self.nodes:
-            self.start(node, FIRST)
+            self.start(node, OLD)
         self.meet()
         ids = [node.id for node in self.nodes]
-        for program in (PROGRAM, FIRST):
+        for program in (PROGRAM, OLD):
             for number, node in enumerate(self.nodes):
                 node.process.terminate()
                 self.assertEqual(node.process.wait(timeout=PATIENCE), 0)
@@ -92,7 +97,7 @@ class TwoReleases(unittest.TestCase):
         self.assertEqual([node.id for node in self.nodes], ids)
 
     def test_each_release_finds_a_killed_node_of_the_other(self) -> None:
-        for node, program in zip(self.nodes, (FIRST, PROGRAM, FIRST, PROGRAM)):
+        for node, program in zip(self.nodes, (OLD, PROGRAM, OLD, PROGRAM)):
             self.start(node, program)
         self.meet()
         while len(self.nodes) > 2:
@@ -101,29 +106,8 @@ class TwoReleases(unittest.TestCase):
             rest = {n.id for n in self.nodes}
             self.until(lambda rest=rest: all(n.alive() == rest for n in self.nodes), "the killed node is found")
 
-    def test_a_node_of_the_first_release_stays_a_member_beside_topics_and_maps(self) -> None:
-        old, *holders = self.nodes
-        self.start(old, FIRST)
-        for node in holders:
-            node.command += ["--map", "flags,sessions=2"]
-            self.start(node, PROGRAM)
-        self.meet()
-
-        def call(node: Node, *words: str) -> str:
-            command = [PROGRAM, *words, "--api", f"127.0.0.1:{node.api}"]
-            return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=True).stdout
-
-        for name in ("flags", "sessions"):
-            call(holders[0], "set", name, "colour", "blue")
-        call(holders[0], "publish", "orders/eu", "3 apples")
-        self.spread(old, "beside maps")
-        self.assertEqual([call(holders[2], "get", name, "colour").strip() for name in ("flags", "sessions")], ["blue"] * 2)
-        self.meet()
-
 
 if __name__ == "__main__":
-    if INSIDE not in os.environ and PROGRAM.exists() and not FIRST.exists():
-        if os.environ.get("PEERKIT_FULL") != "1":
-            skipping.skip(f"{FIRST} was not built: set PEERKIT_FULL=1")
-        build_release((SOURCE / "tests/versions/first_commit.txt").read_text().strip(), BUILD)
+    if INSIDE not in os.environ and PROGRAM.exists():
+        build_release()
     main()

@@ -83,7 +83,6 @@ job_packages() { # the installed package, FetchContent, vcpkg, Conan and the tut
 
 job_servers() { # real Tailscale, Kubernetes, DNS clients and containers, and the long integration tests; needs Go
     install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish python3-venv
-    install_packages libcli11-dev libcpp-httplib-dev # for peerkit-node of an earlier release
     command -v node >/dev/null || install_packages nodejs
     [ "${CI:-}" != true ] || install_packages nginx-light haproxy # Debian starts them, so only a build server gets them
     configure test-gcc

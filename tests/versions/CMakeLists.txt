@@ -1,5 +1,5 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Two releases in one simulated cluster: this one, and the first commit that speaks version 2 of the protocol, which
+# Two releases in one simulated cluster: this one, and the first that may share a cluster with it, whose commit
 # first_commit.txt names. The headers of that commit come from the history.
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/first_commit.txt")

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Simulated clusters of two releases: the first that speaks this version of the protocol, and the present one.
+// Simulated clusters of two releases: the present one, and the first that may share a cluster with it.
 #include <peerkit/sim/world.hpp>
 
 #include <doctest/doctest.h>
@@ -254,18 +254,6 @@ TEST_CASE("nodes of the first release stay members of a cluster with a relay, in
     CHECK(c.works());
     CHECK(c.world.statistics().count(gossip::event_kind::member_dead) == 0);
     CHECK_MESSAGE(c.world.violation_count() == 0, c.world.report());
-}
-
-TEST_CASE("nodes of the first release accept the record in which a hidden member names its relay") {
-    constexpr node_index earlier = 1, hidden = 3;
-    cluster c{{present, first, present, present}, 2};
-    REQUIRE(c.world.run_until([&] { return c.world.up(hidden); }, 1min, 1ms));
-    std::uint64_t const at_start = c.world.node(hidden).incarnation();
-    REQUIRE(c.works());
-    c.world.run_for(1min);
-    REQUIRE(c.world.node(hidden).incarnation() > at_start);
-    CHECK(c.world.node(earlier).find(c.world.id_of(hidden)).value().incarnation() ==
-          c.world.node(hidden).incarnation());
 }
 
 TEST_CASE("nodes of each release find out that one of the other has crashed") {

@@ -85,7 +85,7 @@ public:
     [[nodiscard]] virtual std::optional<std::string> entry(id const& owner, std::string_view key) const = 0;
 };
 
-/// Of the first release that speaks this version of the protocol, and of the present one.
+/// Of the first release that may share a cluster with the present one, and of the present one.
 std::unique_ptr<node> make_first(birth const& from);
 std::unique_ptr<node> make_present(birth const& from);
 
