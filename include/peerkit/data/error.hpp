@@ -40,7 +40,7 @@ enum class data_error : std::uint16_t {
     under_replicated,       ///< Partitions have fewer replicas than the replication factor; position is how many.
     options_differ,         ///< Participants have opened a map with different options, or as different kinds.
     replica_is_present,     ///< The node to forget is a live participant.
-    needs_upgrade,          ///< A replica runs a release that does not support the call.
+    needs_upgrade,          ///< A replica runs a release that lacks the call. No call of this release can cause it.
     not_key_owner,          ///< Only the node that set an ephemeral key in a replicated map can change its TTL.
     bad_backup,             ///< A backup is truncated or corrupt, or not a backup at all.
     streams_unsupported,    ///< The member has not opened `net::streams`, or runs a release without them.

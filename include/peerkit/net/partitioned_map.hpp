@@ -172,7 +172,7 @@ public:
     /// Reads the time until a key expires. The completion signature is `void(result<std::optional<duration>>)`, with
     /// zero for a key without a TTL, and nullopt for a missing key.
     /// @par Errors
-    /// those of `get`; `data_error::needs_upgrade`
+    /// those of `get`
     template <typename Token = asio::use_awaitable_t<>>
     auto ttl(std::string_view key, Token&& token = {}) {
         auto begin = [state = state_, key = std::string{key}](completer<std::optional<duration>> const& done) {
@@ -183,7 +183,7 @@ public:
     /// Replaces a key's TTL without changing its value; zero means no expiry. The completion signature is
     /// `void(result<bool>)`, with false for a missing key.
     /// @par Errors
-    /// those of `set`; `data_error::needs_upgrade`
+    /// those of `set`
     template <typename Token = asio::use_awaitable_t<>>
     auto expire(std::string_view key, duration time_to_live, Token&& token = {}) {
         auto begin = [state = state_, key = std::string{key}, time_to_live](completer<bool> const& done) {
@@ -220,7 +220,7 @@ public:
     /// Erases every participant's contribution to a counter, one at a time. Additions that run concurrently may be
     /// erased too. The completion signature is `void(result<void>)`.
     /// @par Errors
-    /// those of `set`; `data_error::needs_upgrade`
+    /// those of `set`
     template <typename Token = asio::use_awaitable_t<>>
     auto erase_counter(std::string_view counter, Token&& token = {}) {
         auto begin = [state = state_, counter = std::string{counter}](completer<void> const& done) {
@@ -281,8 +281,7 @@ public:
     /// that was acknowledged before the call, and may have later ones. It leaves out ephemeral keys, and replaces
     /// `path` only once it is complete. The completion signature is `void(result<data::backup_summary>)`.
     /// @par Errors
-    /// those of `get`, if a step makes no progress for a minute; `data_error::needs_upgrade`; those of
-    /// `store::store_error` for the file
+    /// those of `get`, if a step makes no progress for a minute; those of `store::store_error` for the file
     template <typename Token = asio::use_awaitable_t<>>
     auto back_up(std::string_view path, Token&& token = {}) {
         return use_file(&start_backup, path, std::forward<Token>(token));

@@ -163,8 +163,7 @@ public:
 private:
     static constexpr duration settle_time = std::chrono::seconds{1};
     static constexpr duration put_interval = std::chrono::milliseconds{100};
-    /// Release 0.2 gives up on a status that it does not know, so `unavailable` travels as this detail of
-    /// `owners_changing`.
+    /// `unavailable` travels as this detail of `owners_changing`, the only form in which release 0.4 reads it.
     static constexpr std::uint64_t unavailable_detail = 1;
 
     [[nodiscard]] PEERKIT_DECL bool allows(node_id const& member) const;

@@ -20,12 +20,7 @@ namespace data::detail {
            kind == member_dead || kind == member_left || kind == member_removed || kind == member_restarted;
 }
 
-/// Request kinds are numbered on the wire, so new ones are only ever appended.
-[[nodiscard]] constexpr bool is_unknown_to_release_0_2(request_kind kind) noexcept {
-    return kind >= request_kind::read_ttl;
-}
-
-/// A response's status is the number of its error, so these numbers are fixed too. Any other status is malformed.
+/// A response's status is the number of its error, so these numbers are fixed. Any other status is malformed.
 [[nodiscard]] constexpr bool is_response_status(data_error reason) noexcept {
     return reason <= data_error::too_many_watchers || reason == data_error::partitions_lost;
 }
@@ -184,14 +179,9 @@ PEERKIT_DECL byte_sink group::begin_request(request_kind kind, std::uint64_t tok
 }
 
 PEERKIT_DECL void group::send(node_id const& to, byte_sink payload, time_limit timeout, response_handler on_response) {
-    auto const kind = msg::request_envelope::parse(payload.bytes())->kind;
-    auto unwrap = [kind, on_response = std::move(on_response)](result<bytes> const& outcome) {
+    auto unwrap = [on_response = std::move(on_response)](result<bytes> const& outcome) {
         if (!outcome) return on_response(fail(outcome.error()));
-        result<byte_view> const body = read_response(*outcome);
-        // That is how release 0.2 rejects a kind of request that it does not know.
-        if (!body && body.error() == data_error::malformed && is_unknown_to_release_0_2(kind))
-            return on_response(fail(data_error::needs_upgrade));
-        on_response(body);
+        on_response(read_response(*outcome));
     };
     if (router_ && to != node_.id()) return router_->send(to, payload.take(), timeout, std::move(unwrap));
     node_.request(to, payload.take(), timeout, std::move(unwrap));

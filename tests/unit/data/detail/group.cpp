@@ -61,15 +61,3 @@ TEST_CASE("a node erases its entries from a previous session") {
     REQUIRE(host.all_entries.size() == 1);
     CHECK(host.all_entries.begin()->second.key == "peerkit/test/0");
 }
-
-TEST_CASE("a request that release 0.2 does not know fails with needs_upgrade") {
-    tests::lone_host host;
-    group participants{host, {}};
-    for (request_kind const kind : {request_kind::read_key, request_kind::export_keys}) {
-        std::optional<peerkit::error> reason;
-        participants.send(tests::numbered_id(1), group::begin_request(kind, 7), std::chrono::seconds{1},
-                          [&](auto const& body) { reason = body.error(); });
-        host.requests.back().then(group::rejection(peerkit::data::data_error::malformed).take());
-        CHECK((reason.value() == peerkit::data::data_error::needs_upgrade) == (kind == request_kind::export_keys));
-    }
-}

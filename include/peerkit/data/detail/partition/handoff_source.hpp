@@ -47,7 +47,6 @@ public:
     [[nodiscard]] std::uint64_t acks() const noexcept { return acks_; }
 
     PEERKIT_DECL void handle(group::request const& request, msg::survey_request const& message);
-    PEERKIT_DECL void handle(group::request const& request, msg::list_partitions_request const& message);
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:

@@ -37,9 +37,7 @@ using msg::partition_count;
 struct storage_node {
     node_id id;
     std::uint64_t token;
-    // These are set only in `placement::storage_nodes`.
-    bool is_release_0_2 = false;
-    bool is_draining = false;
+    bool is_draining = false; ///< set only in `placement::storage_nodes`
 
     friend bool operator==(storage_node const& left, storage_node const& right) noexcept {
         return left.id == right.id && left.token == right.token;

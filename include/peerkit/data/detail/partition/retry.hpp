@@ -15,7 +15,7 @@ namespace data::detail {
 [[nodiscard]] inline bool is_permanent(error const& reason) noexcept {
     using enum data_error;
     return reason == map_full || reason == disk_behind || reason == not_allowed || reason == malformed ||
-           reason == needs_upgrade || reason == partitions_lost;
+           reason == partitions_lost;
 }
 
 /// Whether a peer has rejected this node's view for so long that gossip has probably missed one of the two.

@@ -58,7 +58,7 @@ private:
 
     struct peer_state {
         std::uint64_t token = 0;
-        bool is_release_0_2 = false, is_draining = false;
+        bool is_draining = false;
         bool has_request_in_flight = false;
         bool is_slow = false; ///< a survey has timed out, so the others are bulk requests, which wait for a slow link
         std::uint64_t answered = 0; ///< the number of the latest request that succeeded, or 0
@@ -72,7 +72,6 @@ private:
 
     PEERKIT_DECL void send(node_id const& id, peer_state& peer);
     PEERKIT_DECL void on_response(node_id const& from, std::uint64_t number, result<byte_view> const& body);
-    [[nodiscard]] PEERKIT_DECL static result<msg::survey_response> parse_release_0_2(result<byte_view> const& body);
     PEERKIT_DECL void log_if_stalled(time_point now);
 
     group& group_;

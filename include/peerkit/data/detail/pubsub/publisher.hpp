@@ -32,7 +32,7 @@ namespace data::detail {
 
 /// Delivers messages with go-back-N and cumulative acknowledgements. Each subscribed prefix is a channel, with one log
 /// and a cursor per subscriber. For every cursor, acked <= next <= sent <= the end of the log. Its pipeline and the
-/// subscriber's credit limit the batches in flight; release 0.2 grants no credit, and so gets one at a time.
+/// subscriber's credit limit the batches in flight; one that grants no credit gets one at a time.
 ///
 /// To save uplink bandwidth, the subscribers of a large channel form a fan-out tree, ordered by id, in which slow and
 /// distant ancestors are bypassed. A child receives only the hash of a large batch and fetches the messages from an

@@ -42,13 +42,9 @@ PEERKIT_DECL void completeness::on_created() {
 
 PEERKIT_DECL bool completeness::compare_histories() {
     std::uint64_t const rival = rival_history();
-    // Release 0.3 does not announce its history, which only matters to a node that knows it shares none.
-    bool const may_have_rival = is_unshared_ && std::ranges::any_of(roster_.holders(), [](auto const& peer) {
-                                    return !peer.second.entry.history;
-                                });
-    if (rival == 0 && !may_have_rival) return false;
+    if (rival == 0) return false;
     for (std::size_t i = 0; i < partition_count; ++i) {
-        if (is_unshared_ && rival != 0)
+        if (is_unshared_)
             on_released(i);
         else
             replicas_[i] = {std::min(of(i), evidence::behind)};

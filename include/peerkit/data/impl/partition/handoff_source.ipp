@@ -42,15 +42,6 @@ PEERKIT_DECL void handoff_source::handle(group::request const& request, msg::sur
     group_.respond(request.id, response);
 }
 
-PEERKIT_DECL void handoff_source::handle(group::request const& request, msg::list_partitions_request const& message) {
-    if (!accept(request, message.view)) return;
-    for (auto const& ack : message.merged) on_ack(request.from, ack.partition, ack.fingerprint);
-    msg::survey_response const full = list_for(request.from);
-    msg::list_partitions_response response{full.clock};
-    for (auto const& summary : full.replicas) response.partitions.push_back({summary.partition, summary.fingerprint});
-    group_.respond(request.id, response);
-}
-
 PEERKIT_DECL std::string_view handoff_source::check_invariants() const {
     for (auto const& [partition, owners] : acked_by_) {
         if (placement_.is_owner(partition)) return "an owner is handing off its own partition";

@@ -226,7 +226,6 @@ PEERKIT_DECL void partitioned_machine::forget(std::optional<node_id> const& node
     std::vector<storage_node> peers = placement_.storage_nodes();
     if (node && std::ranges::find(peers, *node, &storage_node::id) != peers.end())
         return done(fail(data_error::replica_is_present));
-    std::erase_if(peers, [](storage_node const& peer) { return peer.is_release_0_2; }); // they keep no roster
     if (!announcement_.may_have_data) peers.push_back({node_.id(), group_.token()});
 
     auto const on_response = when_all(peers.size(), std::move(done));
@@ -323,7 +322,6 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
     case request_kind::poll_changes: return group_.dispatch<msg::poll_changes_request>(*request, watch_server_);
     case request_kind::wake_watcher: return group_.dispatch<msg::wake_watcher_request>(*request, watch_client_);
     case request_kind::fetch_record: return group_.dispatch<msg::fetch_record_request>(*request, server_);
-    case request_kind::list_partitions: return group_.dispatch<msg::list_partitions_request>(*request, source_);
     case request_kind::survey: return group_.dispatch<msg::survey_request>(*request, source_);
     case request_kind::forget_replica: return group_.dispatch<msg::forget_replica_request>(*request, *this);
     case request_kind::open_sync: return group_.dispatch<msg::open_sync_request>(*request, sync_server_);

@@ -46,7 +46,7 @@ PEERKIT_DECL bool placement::update() {
         if (!entry || !entry->may_have_data) continue;
         live_or_awaited.add(id, entry->weight, entry->zone);
         live.add(id, entry->weight, entry->zone);
-        storage_nodes_.push_back({id, participant.token, !entry->storage_id, entry->weight == 0});
+        storage_nodes_.push_back({id, participant.token, entry->weight == 0});
         replication_factor_ = std::max(replication_factor_, entry->replication_factor);
         write_quorum_ = std::max(write_quorum_, entry->write_quorum);
         fails_on_loss_ = fails_on_loss_ || entry->fails_on_loss;

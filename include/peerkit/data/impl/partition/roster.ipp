@@ -119,7 +119,7 @@ PEERKIT_DECL std::vector<node_id> roster::absent() const {
 
 PEERKIT_DECL bool roster::is_awaited(holder const& node) const noexcept {
     if (node.absent_since == never) return false;
-    // A node of release 0.2 does not say whether it has files.
+    // A stored entry may lack the id, if it describes a node that ran release 0.2.
     bool const may_have_files = node.entry.storage_id != std::uint64_t{0};
     return node.is_suspect || (may_have_files && updated_at_ < saturating_add(node.absent_since, wait_for_return_));
 }

@@ -17,8 +17,7 @@ PEERKIT_DECL void survey_client::restart(bool owns_any) {
     round_start_ = sent_;
     peers_.clear();
     for (storage_node const& peer : placement_.storage_nodes()) {
-        if (owns_any && peer.id != group_.node().id())
-            peers_[peer.id] = {peer.token, peer.is_release_0_2, peer.is_draining};
+        if (owns_any && peer.id != group_.node().id()) peers_[peer.id] = {peer.token, peer.is_draining};
     }
     missing_responses_ = peers_.size();
     next_stall_log_ = group_.node().now() + stall_log_delay;
@@ -38,7 +37,6 @@ PEERKIT_DECL msg::node_report survey_client::combined_with(msg::node_report own)
 
 PEERKIT_DECL void survey_client::acknowledge(node_id const& peer, msg::partition_fingerprint const& merged) {
     peer_state& former_owner = peers_.at(peer);
-    if (former_owner.is_release_0_2 && merged.fingerprint == 0) return; // it never listed the partition
     former_owner.pending_acks[merged.partition] = merged.fingerprint;
     former_owner.ack_log_position = store_.log_position();
 }
@@ -89,9 +87,7 @@ PEERKIT_DECL void survey_client::send(node_id const& id, peer_state& peer) {
     auto on_body = [this, id, number = ++sent_](result<byte_view> const& body) {
         if (number > round_start_) on_response(id, number, body);
     };
-    if (!peer.is_release_0_2) return group_.send(id, peer.token, request, {timeout, peer.is_slow}, on_body);
-    group_.send(id, peer.token, msg::list_partitions_request{request.view, std::move(request.merged)}, timeout,
-                on_body);
+    group_.send(id, peer.token, request, {timeout, peer.is_slow}, on_body);
 }
 
 PEERKIT_DECL void survey_client::on_response(node_id const& from, std::uint64_t number, result<byte_view> const& body) {
@@ -99,7 +95,7 @@ PEERKIT_DECL void survey_client::on_response(node_id const& from, std::uint64_t 
     peer_state& peer = peers_.at(from);
     peer.has_request_in_flight = false;
     group_.node().wake_at(now);
-    auto const response = peer.is_release_0_2 ? parse_release_0_2(body) : group::parse<msg::survey_response>(body);
+    auto const response = group::parse<msg::survey_response>(body);
     if (!response) { // usually the views differ until gossip catches up
         if (suggests_missed_gossip(response.error(), peer.failures)) group_.node().compare_with(from);
         peer.digest = 0;
@@ -115,17 +111,6 @@ PEERKIT_DECL void survey_client::on_response(node_id const& from, std::uint64_t 
     peer.report = response->report;
     store_.clock().add_sample(from, response->clock);
     on_response_(from, *response, is_first);
-}
-
-/// Release 0.2 keeps no evidence and takes every replica for complete, so its word counts for all partitions.
-PEERKIT_DECL result<msg::survey_response> survey_client::parse_release_0_2(result<byte_view> const& body) {
-    auto const list = group::parse<msg::list_partitions_response>(body);
-    if (!list) return fail(list.error());
-    msg::survey_response response{list->clock, {.has_history = true}};
-    for (std::size_t i = 0; i < partition_count; ++i) response.replicas.push_back({i, 0, msg::evidence::current});
-    for (auto const& [partition, fingerprint] : list->partitions)
-        response.replicas[partition].fingerprint = fingerprint;
-    return response;
 }
 
 PEERKIT_DECL void survey_client::log_if_stalled(time_point now) {

@@ -53,7 +53,7 @@ PEERKIT_DECL http_response data_refusal(error const& why) {
         return api_error(why == store::store_error::full ? 507 : 503,
                          "this node has applied the write, but cannot store it: " + why.message());
     if (why == map_full || why == disk_behind) return api_error(507, why.message());
-    if (why == replica_is_present || why == needs_upgrade || why == not_key_owner) return api_error(409, why.message());
+    if (why == replica_is_present || why == not_key_owner) return api_error(409, why.message());
     bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large ||
                           why == bad_option || why == bad_backup;
     return api_error(is_wrong ? 400 : 503, why.message());

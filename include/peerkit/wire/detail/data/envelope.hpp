@@ -19,6 +19,7 @@ namespace wire::detail {
 // `parse` returns nullopt if the bytes are malformed. A parsed message may hold views into those bytes. Parsers check
 // only what needs no protocol state; the handlers in data/ check the rest.
 
+/// The numbers are on the wire, so new kinds are only ever appended.
 enum class request_kind : std::uint8_t {
     batch = 1,
     fetch_batch,
@@ -29,8 +30,7 @@ enum class request_kind : std::uint8_t {
     write_key,
     replicate_record,
     fetch_record,
-    list_partitions,
-    list_keys,
+    list_keys = 11, // 10 is retired
     poll_changes,
     wake_watcher,
     survey,

@@ -147,7 +147,7 @@ struct stored_response : empty_response {
     [[nodiscard]] static constexpr std::size_t size() noexcept { return 0; }
 };
 
-/// The result of a `write_key` call that sets a counter's total. Release 0.2 sends a `stored_response` instead.
+/// The result of a `write_key` call that sets a counter's total. It has no version if the base was erased.
 struct total_response {
     std::optional<total_version> stored{};
     bool is_base_erased = false;

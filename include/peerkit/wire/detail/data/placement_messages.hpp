@@ -30,14 +30,14 @@ struct placement_entry {
     std::uint32_t weight = 0;
     bool may_have_data = false; ///< a node with weight 0 can still have partitions to hand off
     std::string zone{};
-    /// Identifies the node's files, whichever identity opens them; 0 if it has none. Release 0.2 sends neither this
-    /// field nor the following ones.
+    /// Identifies the node's files, whichever identity opens them; 0 if it has none. The encoding ends before this
+    /// field in the stored roster entry of a node that ran release 0.2.
     std::optional<std::uint64_t> storage_id{};
     bool fails_on_loss = false;
     bool is_restarting = false; ///< the node is about to stop, and will return with its files
     bool is_standby = false;    ///< its weight is 0 only while its disk fails and the others can do without it
     /// Identifies the creation of the map that the node's evidence stems from; 0 until it has shared that with a peer.
-    /// Release 0.3 sends neither this field nor the following ones.
+    /// The encoding ends before this field in the stored roster entry of a node that ran release 0.3.
     std::optional<std::uint64_t> history{};
     std::uint64_t lost_partitions = 0; ///< in a loss that nobody has accepted
     std::uint64_t lost_until = 0;      ///< when that loss ceases to block backups, as Unix time in microseconds
@@ -49,25 +49,6 @@ struct placement_entry {
 struct partition_fingerprint {
     std::size_t partition = 0;
     std::uint64_t fingerprint = 0;
-};
-
-/// Release 0.2's form of `survey_request`. Its response has neither evidence nor a report.
-struct list_partitions_request {
-    static constexpr request_kind kind = request_kind::list_partitions;
-
-    std::uint64_t view = 0;
-    std::vector<partition_fingerprint> merged{};
-
-    PEERKIT_DECL void write(byte_sink& out) const;
-    [[nodiscard]] PEERKIT_DECL static std::optional<list_partitions_request> parse(byte_view bytes);
-};
-
-struct list_partitions_response {
-    std::uint64_t clock = 0; ///< Unix time in microseconds
-    std::vector<partition_fingerprint> partitions{};
-
-    PEERKIT_DECL void write(byte_sink& out) const;
-    [[nodiscard]] PEERKIT_DECL static std::optional<list_partitions_response> parse(byte_view bytes);
 };
 
 /// How much of a partition's history a replica is known to contain.

@@ -93,7 +93,7 @@ struct batch_request {
 /// A cumulative acknowledgement.
 struct batch_response {
     std::uint64_t next_sequence = 0;
-    /// How many pipelined batches the subscriber accepts. Release 0.2 neither sends nor reads this field.
+    /// How many pipelined batches the subscriber accepts. A credit of 0 is omitted.
     std::uint64_t credit = 0;
 
     void write(byte_sink& out) const {

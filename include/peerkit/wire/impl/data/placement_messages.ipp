@@ -73,30 +73,6 @@ PEERKIT_DECL std::optional<placement_entry> placement_entry::parse(byte_view byt
     return entry;
 }
 
-PEERKIT_DECL void list_partitions_request::write(byte_sink& out) const {
-    out.u64(view);
-    write_fingerprints(out, merged);
-}
-
-PEERKIT_DECL std::optional<list_partitions_request> list_partitions_request::parse(byte_view bytes) {
-    byte_reader in{bytes};
-    list_partitions_request request{in.u64()};
-    if (!read_fingerprints(in, request.merged)) return std::nullopt;
-    return request;
-}
-
-PEERKIT_DECL void list_partitions_response::write(byte_sink& out) const {
-    out.u64(clock);
-    write_fingerprints(out, partitions);
-}
-
-PEERKIT_DECL std::optional<list_partitions_response> list_partitions_response::parse(byte_view bytes) {
-    byte_reader in{bytes};
-    list_partitions_response response{in.u64()};
-    if (!read_fingerprints(in, response.partitions)) return std::nullopt;
-    return response;
-}
-
 PEERKIT_DECL void survey_request::write(byte_sink& out) const {
     out.u64(view);
     out.u64(known_digest);

@@ -189,7 +189,7 @@ TEST_CASE("total_bytes bounds all queues together") {
     CHECK(c.topics(0).counters().queued_bytes <= std::size_t{301} << 10U);
 }
 
-TEST_CASE("a subscriber that grants no credit, like release 0.2, gets one batch at a time") {
+TEST_CASE("a subscriber that grants no credit gets one batch at a time") {
     using namespace peerkit::data::detail;
     tests::lone_host host;
     pubsub_machine topics{host, {}, [](auto const&) {}};

@@ -13,8 +13,8 @@ using namespace tests::golden;
 
 TEST_CASE("placement messages have their specified encoding") {
     check_message(placement_entry{8, 2, 100, true, "z"}, "08 02 64 01 017a");
-    check_message(list_partitions_request{7, {{1'023, 9}}}, "0000000000000007 ff07 0000000000000009", {8});
-    check_message(list_partitions_response{7, {{1, 9}}}, "0000000000000007 01 0000000000000009", {8});
+    check_message(survey_request{7, 5, {{1'023, 9}}}, "0000000000000007 0000000000000005 ff07 0000000000000009", {16});
+    static_assert(static_cast<int>(survey_request::kind) == 14);
 }
 
 TEST_CASE("placement messages with out-of-range fields are rejected") {
@@ -22,7 +22,7 @@ TEST_CASE("placement messages with out-of-range fields are rejected") {
     CHECK_FALSE(parses(placement_entry{.replication_factor = 2, .write_quorum = 0}));
     CHECK_FALSE(parses(placement_entry{.replication_factor = 2, .write_quorum = 3}));
     CHECK_FALSE(parses(placement_entry{.replication_factor = 2, .write_quorum = 2, .weight = 101}));
-    CHECK_FALSE(parses(list_partitions_response{.partitions = {{partition_count, 1}}}));
-    CHECK(parses(list_partitions_request{.merged = std::vector<partition_fingerprint>(partition_count)}));
-    CHECK_FALSE(parses(list_partitions_request{.merged = std::vector<partition_fingerprint>(partition_count + 1)}));
+    CHECK_FALSE(parses(survey_request{.merged = {{partition_count, 1}}}));
+    CHECK(parses(survey_request{.merged = std::vector<partition_fingerprint>(partition_count)}));
+    CHECK_FALSE(parses(survey_request{.merged = std::vector<partition_fingerprint>(partition_count + 1)}));
 }
