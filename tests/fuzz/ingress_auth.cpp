@@ -94,7 +94,9 @@ void say_user_data(script& in, wire::packet_writer& packet, puppet& about, short
     }
     case 1: wire::user_message_view{life, "t", payload}.write(packet); break;
     case 2:
-        wire::request_view{life, in.byte(), static_cast<std::uint8_t>(in.below(2)), in.byte() * 16U, "t", payload}
+        wire::request_view{
+            life, in.byte(), static_cast<std::uint8_t>(in.below(2) | wire::request_view::numbered), in.byte() * 16U,
+            "t",  payload}
             .write(packet);
         break;
     case 3: {

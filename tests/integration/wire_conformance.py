@@ -35,6 +35,17 @@ class Membership(WireCase):
         self.assertEqual((record.roles, record.labels, record.services[b"sql"][0]), ([b"db"], {b"rack": b"7"}, 80))
         eventually(lambda: len(client.find(Type.PING)) >= 3 and node.state_of(client) == "alive", "it answers probes")
 
+    def test_a_member_that_shakes_hands_like_release_0_3_is_removed_and_reported(self):
+        node = self.network.node("a")
+        client, _ = self.member(node)
+        self.assertIn(client.credentials.id.hex().encode(), node.http("GET", "/members"))
+        client.credentials.proof_flags = 3
+        client.dial(node.listen)
+        advice = b"127.0.0.1:%d runs a release before 0.4: upgrade every node to 0.4" % client.record.port
+        eventually(lambda: advice in node.http("GET", "/health"), "the node reports it")
+        self.assertNotIn(client.credentials.id.hex().encode(), node.http("GET", "/members"))
+        self.assertRegex(node.http("GET", "/metrics"), rb'refused_total\{reason="release_too_old"\} [1-9]')
+
     def test_the_digest_sums_records_entries_and_revocations(self):
         node = self.network.node("a")
         node.put("/entries/colour", b"green")

@@ -218,7 +218,9 @@ struct puppet {
 
     std::vector<std::shared_ptr<puppet_session>> streams{}; ///< it dialled or accepted
     bytes more_blocks{};                                    ///< of its record, behind that of its run
-    bool lasting = false; ///< keeps streams open for further requests; releases up to 4db5e07e do not
+    /// Of its handshakes. Like the minimal client of docs/internals/wire.md, it sends no progress reports.
+    std::optional<std::byte> proof_flags = peerkit::gossip::detail::stream_session::keep_alive_flag |
+                                           peerkit::gossip::detail::stream_session::fragments_flag;
 
 private:
     [[nodiscard]] bytes answer_proof(peerkit::node_id const& other, peerkit::short_id by,
@@ -330,14 +332,14 @@ private:
         peerkit::crypto::stream_keys::proven_key key;
         peerkit::copy_bytes(peerkit::byte_view{first_nonce}.last(16), key);
         peerkit::copy_bytes(peerkit::byte_view{second_nonce}.last(16), peerkit::byte_span{key}.subspan(16));
-        bytes plain(session::proof_size + (owner->lasting ? 1U : 0U));
+        bytes plain(session::proof_size + (owner->proof_flags ? 1U : 0U));
         peerkit::byte_writer to{plain};
         to.u8(std::to_integer<std::uint8_t>(session::mark));
         to.bytes(owner->id().bytes);
         to.bytes(owner->identity.sign(peerkit::crypto::stream_key_to_sign(owner->keys.network, key)));
         to.u64(owner->session);
         to.u64(owner->counter);
-        if (owner->lasting) to.u8(std::to_integer<std::uint8_t>(session::keep_alive_flag));
+        if (owner->proof_flags) to.u8(std::to_integer<std::uint8_t>(*owner->proof_flags));
         return plain;
     }
     void bind() {

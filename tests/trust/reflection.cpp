@@ -86,6 +86,7 @@ TEST_CASE("an address gets at most three times what came from it, however many r
         wire::request_view one;
         one.life = node->incarnation();
         one.id = i;
+        one.flags = wire::request_view::numbered;
         one.patience = 5000;
         one.topic = "t";
         return one.write(packet);

@@ -22,7 +22,6 @@ struct removal_stage : relay_stage {
     removal_stage() : relay_stage{true} {
         (*this)->seal() = crypto::fake_sealing{old_key, new_key};
         bystander.keys.sealing = crypto::fake_sealing{new_key, old_key};
-        target.lasting = bystander.lasting = true;
     }
 
     /// Makes the calling test run once for each kind of removal.
@@ -62,7 +61,7 @@ struct removal_stage : relay_stage {
 
     [[nodiscard]] auto next_request() {
         return [id = ++last_id](wire::packet_writer& packet) {
-            CHECK(wire::request_view{1, id, 0, 5000, "read", {}}.write(packet));
+            CHECK(wire::request_view{1, id, wire::request_view::numbered, 5000, "read", {}}.write(packet));
         };
     }
     /// Returns whether a request was delivered since the last call.

@@ -110,7 +110,7 @@ TEST_CASE("a broadcast without proof of its age is fetched from its origin, once
     CHECK(node.delivered.size() == 1);
 }
 
-TEST_CASE("no timestamp is needed from an origin that started later, or that runs an older release") {
+TEST_CASE("no timestamp is needed from an origin that started later, or that signs none") {
     restarted_node node;
     CHECK(node.forward(node.command(1, restart_time + 1)));
     CHECK(node.forward(spoken(node.add_member(3), 1, text("hello"))));

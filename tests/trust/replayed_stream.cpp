@@ -24,6 +24,7 @@ bytes request(puppet& from, std::uint64_t id) {
         wire::request_view asked;
         asked.life = started;
         asked.id = id;
+        asked.flags = wire::request_view::numbered;
         asked.patience = 1000;
         asked.topic = "admin";
         asked.payload = as_bytes("drop table");

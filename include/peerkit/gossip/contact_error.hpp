@@ -41,6 +41,7 @@ enum class contact_error : std::uint16_t {
     no_datagrams,          ///< This node receives nothing over UDP. Other members answer it over TCP.
     double_address,        ///< Two machines have this address.
     no_relay,              ///< A live member is behind NAT or a firewall, has no relay, and cannot be reached.
+    older_release,         ///< The other node runs a release before 0.4, which cannot share a cluster with this one.
 };
 
 } // namespace gossip
@@ -70,6 +71,8 @@ struct domain_of<gossip::contact_error> : detail::domain_functions<gossip::conta
         {no_datagrams, "is this node's address, which other members reach over TCP but not over UDP"},
         {double_address, "is the address of two machines"},
         {no_relay, "is behind NAT or a firewall and has no relay, so this node cannot reach it"},
+        {older_release, "runs a release before 0.4: upgrade every node to 0.4 before any to this release; "
+                        "see upgrade step \"Older nodes\""},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("contact");
     static constexpr error_domain const& get() noexcept { return domain; }

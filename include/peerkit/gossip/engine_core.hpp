@@ -142,8 +142,8 @@ public:
     /// address, and those of members that left.
     /// @par Errors
     /// `not_running`, `not_admitted`, `bad_signature`, `refused_by_handler`, `short_id_taken`, `other_version`,
-    /// `table_full`; `name_taken` if a live member has the name and `name_policy` is not `allow`; those of
-    /// `wire::record_view::parse`
+    /// `release_too_old`, `table_full`; `name_taken` if a live member has the name and `name_policy` is not `allow`;
+    /// those of `wire::record_view::parse`
     [[nodiscard]] PEERKIT_DECL result<void> introduce(byte_view record, time_point now, outbox& out);
     /// Announces a changed description of this node. Begin with a copy of `self()`; core/description_edit.hpp has
     /// functions that change it. The versions of services are set here. On an error nothing has changed.
@@ -508,7 +508,8 @@ private:
     [[nodiscard]] PEERKIT_DECL bool trustworthy(wire::record_view const& record, origin const& from, reply& answer,
                                                 slot at);
     [[nodiscard]] PEERKIT_DECL static bool shares_version(wire::record_view const& record) noexcept;
-    PEERKIT_DECL void refuse_version(wire::record_view const& record, ip_endpoint const& where) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_supported(wire::record_view const& record) const noexcept;
+    PEERKIT_DECL gossip_error refuse_version(wire::record_view const& record, ip_endpoint const& where) noexcept;
     [[nodiscard]] PEERKIT_DECL bool is_late(wire::record_view const& record, origin const& from) const noexcept;
     [[nodiscard]] PEERKIT_DECL result<void> introduce_revocation(wire::record_view const& record);
     /// @param late see `is_late`
@@ -610,6 +611,7 @@ private:
     [[nodiscard]] PEERKIT_DECL short_id dialled_for(stream_state const& s) noexcept;
     PEERKIT_DECL void read_handshake(stream_state& s, byte_span message);
     PEERKIT_DECL void on_authenticated(stream_state& s, detail::stream_session::peer const& peer);
+    PEERKIT_DECL void refuse_older_release(stream_state const& s, detail::stream_session::peer const& peer);
     [[nodiscard]] PEERKIT_DECL bool dial_with_other_key(stream_state const& refused);
 
     // impl/engine_running.ipp
@@ -636,7 +638,8 @@ private:
     token_bucket icmp_errors_{50, 50}; ///< limits the calls of `on_unreachable` that search the table
     contact_notes other_networks_;
     membership::forgotten forgotten_;
-    membership::forgotten pruned_; ///< those of `forgotten_` that must not even return as tombstones
+    membership::forgotten pruned_;         ///< those of `forgotten_` that must not even return as tombstones
+    membership::forgotten older_releases_; ///< the sessions that `refuse_older_release` has refused
     detail::address_conflicts address_conflicts_;
     bool is_watching_addresses_ = false; ///< `address_conflicts_` needs to see each packet's source
     std::uint64_t removals_ = 0;

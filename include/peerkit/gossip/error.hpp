@@ -73,6 +73,7 @@ enum class gossip_error : std::uint16_t {
     not_relayed,       ///< A member asked for a relay that is none, or for one to a node that is not a live member.
     relay_over_budget, ///< A member asked this relay for more than `relay_limits` allow.
     member_revoked,    ///< A revoked member cannot be pruned.
+    release_too_old,   ///< The other node runs a release before 0.4.
 };
 
 namespace detail {
@@ -152,6 +153,7 @@ struct domain_of<gossip::gossip_error> : detail::domain_functions<gossip::gossip
         {relay_over_budget, "relay_over_budget", "a member exceeded this relay's limits"},
         {member_revoked, "member_revoked",
          "a revoked member cannot be pruned, because nodes must remember the revocation"},
+        {release_too_old, "release_too_old", "the other node runs a release before 0.4"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("gossip");
     static constexpr error_domain const& get() noexcept { return domain; }

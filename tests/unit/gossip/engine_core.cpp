@@ -198,6 +198,59 @@ TEST_CASE("a forwarded record without a common version is refused") {
     CHECK(*note->why == gossip::contact_error::older_version);
 }
 
+TEST_CASE("a handshake of a release before 0.4 removes the member, which stays out until it is upgraded") {
+    stage s{quiet()};
+    puppet &old = s.add_member(1), &other = s.add_member(2);
+    auto const current_flags = old.proof_flags;
+    auto const connect = [&] {
+        auto const id = s.accept(old.where).value();
+        s.frame(id, puppet_stream{old, puppet_stream::side::dialer}.frame(
+                        [&](auto& packet) { packet.announce(old.record()); }));
+        return id;
+    };
+    auto const gossip_record = [&] { s.deliver(other, [&](auto& packet) { packet.announce(old.record()); }); };
+    for (auto const flags : {std::optional<std::byte>{}, {std::byte{1}}, {std::byte{3}}}) { // 0.1b, 0.1c, 0.2 and 0.3
+        REQUIRE(s.state_of(old) == member_state::alive);
+        std::uint64_t const refused = s.refused(gossip_error::release_too_old);
+        old.proof_flags = flags;
+        CHECK(s.closed_by_engine(connect()));
+        CHECK_FALSE(s.state_of(old));
+        auto const* const note = s->other_networks().find(old.where, s.now());
+        REQUIRE(note != nullptr);
+        CHECK(*note->why == gossip::contact_error::older_release);
+
+        ++old.incarnation;
+        gossip_record();
+        CHECK(s.deliver_raw(old.call(s->id()), old.where).empty());
+        CHECK_FALSE(s.state_of(old));
+        CHECK(s.refused(gossip_error::release_too_old) == refused + 3);
+
+        old.proof_flags = current_flags;
+        if (flags) { // it restarts a few seconds later
+            old.session = old.incarnation += 5'000'000;
+            gossip_record();
+        } else { // it has no clock
+            old.session = ++old.incarnation;
+            connect();
+        }
+        CHECK(s.state_of(old) == member_state::alive);
+        CHECK(s->other_networks().find(old.where, s.now()) == nullptr);
+    }
+    CHECK(s.fault == "");
+}
+
+TEST_CASE("joining a node of a release before 0.4 fails with the advice to upgrade it") {
+    stage s{quiet()};
+    puppet& old = s.add(1);
+    old.proof_flags = std::byte{3};
+    REQUIRE(s.call([&](auto& e, auto now, auto& out) { return e.join(old.where, now, out); }));
+    s.opened(s.dials.at(0).id);
+    CHECK(s.frames.empty());
+    gossip::event const* const failure = s.last(event_kind::join_failed);
+    REQUIRE(failure != nullptr);
+    CHECK(*failure->what == gossip::contact_error::older_release);
+}
+
 TEST_CASE("a member cannot impersonate another") {
     stage s{quiet()};
     puppet &p = s.add_member(1), &liar = s.add_member(2);

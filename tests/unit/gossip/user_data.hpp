@@ -99,7 +99,7 @@ inline void answer(stage& s, puppet& by, request_id id, response_status status, 
     s.deliver(
         by, [&](auto& packet) { CHECK(response_view{static_cast<std::uint64_t>(id), status, payload}.write(packet)); });
 }
-/// A request of a member whose ids count up from `low`, as those of this release do.
+/// A request of a member whose ids count up from `low`.
 inline std::vector<sent_datagram> numbered(stage& s, puppet& by, std::uint64_t low, std::uint64_t id, byte_view payload,
                                            std::uint8_t flags = 0) {
     return s.deliver(by, [&](auto& packet) {
@@ -125,8 +125,8 @@ inline auto respond(stage& s, request_id to, byte_view payload) {
 }
 inline std::vector<sent_datagram> request(stage& s, puppet& by, std::uint64_t id, std::string_view topic,
                                           byte_view payload, std::uint8_t flags = 0, std::uint64_t life = 1) {
-    return s.deliver(by,
-                     [&](auto& packet) { CHECK(request_view{life, id, flags, 5000, topic, payload}.write(packet)); });
+    auto const all = static_cast<std::uint8_t>(flags | request_view::numbered);
+    return s.deliver(by, [&](auto& packet) { CHECK(request_view{life, id, all, 5000, topic, payload}.write(packet)); });
 }
 
 } // namespace tests

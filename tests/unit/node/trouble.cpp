@@ -40,6 +40,7 @@ TEST_CASE("a problem's message includes the text of a system error") {
 TEST_CASE("only configuration errors are persistent") {
     CHECK(node::is_lasting(contact_error::other_network_key));
     CHECK(node::is_lasting(contact_error::closed_unanswered));
+    CHECK(node::is_lasting(contact_error::older_release));
     CHECK_FALSE(node::is_lasting(contact_error::refused));
     CHECK_FALSE(node::is_lasting(contact_error::timed_out));
     CHECK_FALSE(node::is_lasting(contact_error::closed_unasked));

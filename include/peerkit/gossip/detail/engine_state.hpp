@@ -36,8 +36,7 @@ struct stream_state {
     purpose use = purpose::serve;
     exchange_reason reason = exchange_reason::periodic;
     bool exchanging = false;    ///< `exchange_begin` was received
-    bool lasting = false;       ///< the other side keeps it open for further requests
-    bool shared = false;        ///< and both sides send requests on it
+    bool shared = false;        ///< both sides send requests on it
     bool reports = false;       ///< the other side reports what it has read from a shared stream
     bool stalled = false;       ///< it has stopped carrying anything: requests and answers take another one
     bool outdated = false;      ///< it leads to an earlier run or address of the member, and ends with the next tick

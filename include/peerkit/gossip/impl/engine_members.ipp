@@ -96,13 +96,26 @@ PEERKIT_DECL bool engine_core::shares_version(wire::record_view const& record) n
     return !theirs || theirs->common_with(wire::spoken_versions) != 0;
 }
 
-/// Refuses a node that speaks no common version. A note tells the host; `where` is the address of the node.
-PEERKIT_DECL void engine_core::refuse_version(wire::record_view const& record, ip_endpoint const& where) noexcept {
+/// Whether the subject speaks a common version, and no handshake has shown that its release is too old.
+PEERKIT_DECL bool engine_core::is_supported(wire::record_view const& record) const noexcept {
+    return shares_version(record) &&
+           (record.revoked() || !older_releases_.covers(record.short_id(), record.incarnation()));
+}
+
+/// Refuses a node that is not supported, and returns why. A note tells the host; `where` is the address of the node.
+PEERKIT_DECL gossip_error engine_core::refuse_version(wire::record_view const& record,
+                                                      ip_endpoint const& where) noexcept {
+    if (shares_version(record)) {
+        refuse(gossip_error::release_too_old);
+        other_networks_.add(where, contact_error::older_release, now());
+        return gossip_error::release_too_old;
+    }
     refuse(gossip_error::other_version);
     std::uint8_t const lowest = record.versions()->lowest;
     bool const newer = lowest > wire::spoken_versions.highest;
     other_networks_.add(where, newer ? error{contact_error::newer_version, lowest} : contact_error::older_version,
                         now());
+    return gossip_error::other_version;
 }
 
 /// The expensive checks, in the order of their cost. The caller has done the cheap ones.
@@ -114,7 +127,7 @@ PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, orig
         refuse(gossip_error::not_admitted);
         return false;
     }
-    if (!shares_version(record)) {
+    if (!is_supported(record)) {
         refuse_version(record, from.sender == record.short_id() && !detail::is_relayed(from.source)
                                    ? from.source
                                    : record.first_endpoint());
@@ -221,10 +234,7 @@ PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now
     if (at == no_slot && stays_pruned(*record, key_)) return {};
     if (!access().admits(record->id()) || !admits(record->id()))
         return fail(gossip_error::not_admitted, 0, "introduce");
-    if (!shares_version(*record)) {
-        refuse_version(*record, record->first_endpoint());
-        return fail(gossip_error::other_version, 0, "introduce");
-    }
+    if (!is_supported(*record)) return fail(refuse_version(*record, record->first_endpoint()), 0, "introduce");
     // The host's list may be old, so it takes no name from a live member.
     if (name_holder(*record, at) != no_slot) return fail(gossip_error::name_taken, 0, "introduce");
     if (!signatures_.is_valid(*this, *record)) return fail(gossip_error::bad_signature, 0, "introduce");

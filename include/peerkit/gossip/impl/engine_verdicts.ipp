@@ -82,8 +82,8 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
     }
     if (row.state >= member_state::dead) return;
     if (traits_.detector.bury == burying::after_a_look) {
-        // The other side of a partition has accused everybody on this one, as does a node of release 0.3 that was cut
-        // off. Their word alone makes nobody a suspect: the subject gets to refute it, and this node probes for itself.
+        // The other side of a partition has accused everybody on this one. Its word alone makes nobody a suspect: the
+        // subject gets to refute it, and this node probes for itself.
         auto const was_cut_off = [&](short_id accuser) {
             return detail::was_cut_off(table_, journal_, accuser, now());
         };

@@ -81,7 +81,7 @@ private:
         time_point next_request = time_point::min(); ///< `never` while a request is in flight
         std::size_t size_limit = 0;                  ///< 0 until the first response, since most members need no entries
         bool is_second_pass = false;                 ///< it has confirmed each entry once
-        bool supports_flush = true;                  ///< false for a node of an earlier release
+        bool supports_flush = true;                  ///< false for a minimal client
     };
 
     [[nodiscard]] progress total() const noexcept { return {entries_.size(), broadcasts_.size()}; }

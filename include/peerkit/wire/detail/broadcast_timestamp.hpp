@@ -19,12 +19,12 @@ PEERKIT_BEGIN_NAMESPACE
 namespace wire::detail {
 
 /// The body of a `timestamp` message, which belongs to the next broadcast in its packet. The signature is detached, so
-/// releases that skip this message can still verify the broadcast. docs/internals/wire.md has the layout.
+/// clients that skip this message can still verify the broadcast. docs/internals/wire.md has the layout.
 struct broadcast_timestamp {
     static constexpr std::size_t size = limits_of(message_type::timestamp).least;
     static constexpr std::string_view domain{"peerkit/timestamp/1\0", 20};
     /// The empty record block with which a node declares that it timestamps all its broadcasts. It keeps a forwarder
-    /// from passing a broadcast off as one from an older release.
+    /// from passing a broadcast off as one from a minimal client, which has none.
     static constexpr std::uint8_t block_type = 4;
     static constexpr std::array<std::byte, record_layout::block_head> block{std::byte{block_type}};
 

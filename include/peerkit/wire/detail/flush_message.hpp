@@ -73,8 +73,8 @@ struct flush_question {
     }
 };
 
-/// The payload of the answer. It begins with the complement of the question's session, because a node of an earlier
-/// release passes the request to its application, which may answer anything.
+/// The payload of the answer. It begins with the complement of the question's session, because a minimal client may
+/// pass the request to its application, which may answer anything.
 struct flush_answer {
     bool same_sum = false;       ///< the member has all entries that the sum covers
     std::uint8_t broadcasts = 0; ///< it needs none of the first so many broadcasts of the question any more

@@ -35,6 +35,7 @@ class Credentials:
         self.run_key = sodium.x25519(self._run_secret)
         self.session = clock()
         self.counter = 0
+        self.proof_flags = 5  # of its handshakes: all but progress reports
         self._counters, self._sequences = itertools.count(1), itertools.count(1)
         self._versions = itertools.count(self.session)
 

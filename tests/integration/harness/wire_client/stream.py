@@ -9,7 +9,7 @@ from .credentials import HEAD_SIZE, STREAM, Credentials
 from .hashes import derive
 from .noise import Handshake
 
-HANDSHAKE_MARK, KEEP_OPEN = u8(41), u8(1)
+HANDSHAKE_MARK = u8(41)
 HANDSHAKE_SECONDS = 3
 
 
@@ -67,7 +67,8 @@ class Stream:
     def _write_proof(self, noise: Handshake) -> None:
         own = self._credentials
         signature = own.sign(b"stream-key/2", noise.local["s"])[-64:]
-        self._write(noise.write(HANDSHAKE_MARK + own.id + signature + u64(own.session) + u64(own.counter) + KEEP_OPEN))
+        proof = HANDSHAKE_MARK + own.id + signature + u64(own.session) + u64(own.counter) + u8(own.proof_flags)
+        self._write(noise.write(proof))
 
     def _read_proof(self, noise: Handshake) -> None:
         proof = Reader(noise.read(self._read())[1:])

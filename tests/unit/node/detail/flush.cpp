@@ -154,7 +154,7 @@ TEST_CASE("an isolated node reports how many entries and broadcasts are unconfir
     CHECK(c.flush->broadcasts_left() == 1);
 }
 
-TEST_CASE("a member of an earlier release is asked once, and confirms nothing") {
+TEST_CASE("a member that does not support flush is asked once, and confirms nothing") {
     flushing_cluster c{2};
     c.put(1, 10);
     node::detail::flush pending{c[0], c.now()};

@@ -36,7 +36,7 @@ namespace gossip::detail {
 /// Frames are sized to take a fraction of a second, so that reports keep coming on a slow link. A message that is
 /// larger, or that has to compete for the window, goes through the `frame_scheduler`.
 ///
-/// Peers of earlier releases send no reports, so their connections are not *paced*: everything is written at once.
+/// A minimal client sends no reports, so its connections are not *paced*: everything is written at once.
 class stream_flow {
 public:
     /// About one TCP segment.

@@ -53,14 +53,15 @@ public:
     static constexpr std::byte mark{41};
     /// The plaintext size of the first message, padded beyond that of its response to prevent amplification.
     static constexpr std::size_t first_message_size = 128;
-    /// The plaintext size of the other two: mark, node id, signature, session and frame counter. An optional byte of
-    /// flags follows.
+    /// The plaintext size of the other two: mark, node id, signature, session and frame counter. A byte of flags
+    /// follows, and counts as 0 if it is missing.
     static constexpr std::size_t proof_size = 1 + node_id::size + sizeof(crypto::signature) + 8 + 8;
-    /// Flag: the sender keeps the connection open for further requests.
+    /// Flag: the sender keeps the connection open for further requests. Only release 0.4 still reads it.
     static constexpr std::byte keep_alive_flag{1};
     /// Flag: the sender also sends progress reports; see `stream_flow`.
     static constexpr std::byte progress_flag{2};
-    /// Flag: the sender also reassembles fragments; see `frame_scheduler`.
+    /// Flag: the sender reassembles fragments, if it sends progress reports; see `frame_scheduler`. Releases before 0.4
+    /// announce the same protocol version as this one, and the lack of this flag is what gives them away.
     static constexpr std::byte fragments_flag{4};
     static constexpr std::size_t max_message_size =
         wire::envelope::head + crypto::stream_keys::overhead + first_message_size;
@@ -69,9 +70,8 @@ public:
         node_id id{};
         std::uint64_t session = 0;
         std::uint64_t counter = 0; ///< of its latest frame
-        bool lasting = false;      ///< see `keep_alive_flag`
         bool reports = false;      ///< see `progress_flag`
-        bool reassembles = false;  ///< see `fragments_flag`
+        bool is_supported = false; ///< see `fragments_flag`
     };
 
     /// Whether the first message has been written or read.

@@ -48,8 +48,7 @@ namespace gossip::detail {
 class broadcasts : component<connection_table, dial_backs, path_selector, peer_selector, policy_calls,
                              signature_checker, transport, updates> {
 public:
-    /// This node's broadcasts in flight span fewer sequence numbers than this. Releases up to 0.1c mistake one that is
-    /// further behind the newest for a duplicate.
+    /// This node's broadcasts in flight span fewer sequence numbers than this, which is a documented limit.
     static constexpr std::uint64_t max_sequence_span = 256;
 
     PEERKIT_DECL broadcasts(tunables const& config, short_id self);

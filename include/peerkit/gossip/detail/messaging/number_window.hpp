@@ -10,7 +10,6 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -18,12 +17,9 @@ namespace gossip::detail {
 
 /// A ring buffer that maps each number from `low()` upwards to a value, where 0 means unset. Numbers below `low()` are
 /// *stragglers*, such as slow requests that later ones have overtaken, and live in a list that is searched linearly.
-///
-/// If `low()` is `unordered`, every number is a straggler, which suits random ids.
 class number_window {
 public:
     using value = std::uint16_t;
-    static constexpr std::uint64_t unordered = std::numeric_limits<std::uint64_t>::max();
 
     explicit number_window(std::uint64_t low = 0) noexcept : low_{low}, end_{low} {}
 

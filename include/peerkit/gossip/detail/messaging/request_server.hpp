@@ -47,9 +47,7 @@ public:
     PEERKIT_DECL void on_message(context node, byte_view body, origin const& from, reply& answer);
     /// A client reports which of its requests have completed. `stream` is zero for UDP, here and below.
     PEERKIT_DECL void on_arrived(context node, byte_view body, origin const& from, stream_id stream);
-    /// Returns true if the connection can be closed.
-    [[nodiscard]] PEERKIT_DECL bool on_request(context node, byte_view body, origin const& from, stream_id stream,
-                                               reply& answer);
+    PEERKIT_DECL void on_request(context node, byte_view body, origin const& from, stream_id stream, reply& answer);
     /// A request from this node to itself. Returns false if the server is at capacity.
     [[nodiscard]] PEERKIT_DECL bool on_local_request(context node, wire::request_view const& request);
 
@@ -131,17 +129,15 @@ private:
 
     [[nodiscard]] PEERKIT_DECL static slot check_sender(context node, std::uint64_t session, origin const& from,
                                                         reply& answer, bool even_if_leaving = false) noexcept;
-    [[nodiscard]] PEERKIT_DECL request_source* client_of(context node, origin const& from, stream_id stream,
-                                                         bool numbered);
+    [[nodiscard]] PEERKIT_DECL request_source* client_of(context node, origin const& from, stream_id stream);
     PEERKIT_DECL void deliver(context node, request_source& client, node_id const& from,
                               wire::request_view const& request, served_request& served);
-    [[nodiscard]] PEERKIT_DECL bool on_duplicate(context node, request_source& client, served_request& served,
-                                                 stream_id stream);
+    PEERKIT_DECL void on_duplicate(context node, request_source& client, served_request& served, stream_id stream);
     PEERKIT_DECL void serve_flush(context node, byte_view payload, served_request& served, origin const& from,
                                   reply& answer);
-    PEERKIT_DECL static bool send_status(context node, short_id to, stream_id stream, std::uint64_t id,
+    PEERKIT_DECL static void send_status(context node, short_id to, stream_id stream, std::uint64_t id,
                                          wire::response_status status);
-    PEERKIT_DECL static bool send_receipt(context node, served_request& served, stream_id stream);
+    PEERKIT_DECL static void send_receipt(context node, served_request& served, stream_id stream);
     PEERKIT_DECL void schedule_send(context node, short_id key);
     [[nodiscard]] PEERKIT_DECL stream_id apply_backpressure(context node, request_source& client);
     PEERKIT_DECL void send_ready(context node, request_source& client);

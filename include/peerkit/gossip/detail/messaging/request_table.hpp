@@ -103,7 +103,6 @@ struct request_route {
     std::uint32_t lost = 0;        ///< grows with each repetition, falls with each datagram
     std::uint32_t large = 0;       ///< requests under way whose payloads need a stream
     std::uint8_t dials = 0;
-    bool single = false;               ///< its streams carry one request each: an earlier release
     time_point closed_until{};         ///< its machine reported that nothing listens for datagrams: none is sent before
     std::uint8_t failed_dials = 0;     ///< since its latest answer
     time_point dial_again{};           ///< not before without need

@@ -63,14 +63,10 @@ struct request_source {
     std::vector<std::uint16_t> queued{}; ///< places of large answers that wait for room on a connection
     std::size_t unsent_bytes = 0;        ///< the part of `kept` that waits for a connection, or for room on it
     time_point retired = never;          ///< since then it is not a member
-
-    /// Its ids count up. Those of earlier releases are random.
-    [[nodiscard]] bool numbered() const noexcept { return places.low() != detail::number_window::unordered; }
 };
 
-/// Numbered requests are forgotten as soon as their sender says that they have ended. An id that is below the window,
-/// or was used in it, is not handled again, however late it comes. Requests with random ids are remembered until their
-/// sender has given up.
+/// Requests are forgotten as soon as their sender says that they have ended. An id that is below the window, or was
+/// used in it, is not handled again, however late it comes.
 ///
 /// Requests that wait for the host must be remembered: at most `capacity`, and a quarter of that for each member if
 /// more than half are taken. Answered ones yield only when there are eight times as many in all, because their sender
@@ -92,7 +88,7 @@ public:
     [[nodiscard]] std::size_t answer_bytes() const noexcept { return bytes_; }
 
     /// The requests of one run of a member; null if it is not its latest. Forgets those of an earlier one.
-    [[nodiscard]] PEERKIT_DECL request_source* source(short_id from, std::uint64_t session, bool numbered);
+    [[nodiscard]] PEERKIT_DECL request_source* source(short_id from, std::uint64_t session);
     [[nodiscard]] PEERKIT_DECL request_source* source(short_id from) noexcept;
 
     /// Null if it is new, or was handled and forgotten.

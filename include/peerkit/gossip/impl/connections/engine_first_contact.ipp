@@ -141,7 +141,8 @@ PEERKIT_DECL void engine_core::on_hello(hello_packet const& message, wire::envel
     if (!record || record->short_id() != head.sender) return refuse_malformed();
     if (!admitted(record->id())) return refuse(gossip_error::not_admitted);
     bool const is_compatible = shares_version(*record);
-    if (!is_compatible) refuse_version(*record, from);
+    // An older release would take a response for admission, whereas a node of another version learns the cause from it.
+    if (!is_supported(*record) && refuse_version(*record, from) == gossip_error::release_too_old) return;
     watch_for_address_conflict(*record, head, from);
     slot const previous = table_.find(head.sender);
     bool const same_session = previous != no_slot && equal(table_[previous].record().run_key(), record->run_key());

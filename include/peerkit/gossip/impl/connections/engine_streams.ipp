@@ -95,14 +95,15 @@ PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_
     }
     // The key may have been removed since the first message.
     if (!serves(peer.id) || !holds_key(s.session.key_id())) return reject(gossip_error::not_admitted);
+    if (!peer.is_supported) return refuse_older_release(s, peer);
     depend_on_key(s.session.key_id());
     short_id const key = peer.id.short_id();
+    if (older_releases_.covers(key, peer.session)) older_releases_.add(key, 0); // it has been upgraded
     slot const at = table_.find(key);
     s.identity = peer.id;
     s.partner_session = peer.session;
-    s.lasting = peer.lasting;
     s.reports = peer.reports;
-    if (peer.reassembles) s.flow.allow_fragments();
+    if (peer.reports) s.flow.allow_fragments();
     if (traits_.compresses) s.flow.scheduler().split_only_bulk(); // the policy may depend on seeing a whole payload
     if (s.use == purpose::serve) {
         unproven_budget_.give_back(contact_budget::handshake, s.where.address, now());
@@ -133,6 +134,25 @@ PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_
         paths_.on_handshake(table_[at], s.where);
     }
     if (write_handshake(s)) on_established(s);
+}
+
+/// Closes the connection and removes the member. Its records and datagrams look like those of any other node, so its
+/// session is remembered, or gossip would bring it back.
+PEERKIT_DECL void engine_core::refuse_older_release(stream_state const& s, detail::stream_session::peer const& peer) {
+    // Sessions are numbered by the clock in microseconds and each record adds 1, so this covers the records of this
+    // session but not of one that starts a second later. A node without a clock is readmitted by its next handshake.
+    constexpr std::uint64_t records_per_session = 1'000'000;
+    older_releases_.add(peer.id.short_id(), peer.session + records_per_session);
+    slot const at = slot_of(peer.id);
+    ip_endpoint where = s.where;
+    if (s.use == purpose::serve || detail::is_relayed(where))
+        where = at != no_slot ? table_[at].record().first_endpoint() : ip_endpoint{where.address, 0};
+    refuse(gossip_error::release_too_old);
+    other_networks_.add(where, contact_error::older_release, now());
+    connections_.drop(*this, s.id, error{contact_error::older_release}, true);
+    if (at == no_slot || is_supported(table_[at].record())) return;
+    exclude(at);
+    notify_if_alone();
 }
 
 /// During a key rotation, a peer that closes silently may lack the network key that was used, so retry with the other
@@ -210,7 +230,7 @@ PEERKIT_DECL void engine_core::on_established(stream_state& s) {
     switch (s.use) {
     case purpose::exchange: open_exchange(s); break;
     case purpose::request:
-        if (s.lasting) share(s);
+        share(s);
         used = request_client_.on_stream_opened(*this, s);
         used = dial_backs_.on_opened(*this, s) || used;
         break;
@@ -353,7 +373,7 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
         request_server_.on_arrived(*this, m.record, from, id);
         return false;
     case wire::message_type::fragment: return on_fragment(s, m.record, answer);
-    case wire::message_type::request: return request_server_.on_request(*this, m.record, from, id, answer);
+    case wire::message_type::request: request_server_.on_request(*this, m.record, from, id, answer); return false;
     case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return !s.shared;
     case wire::message_type::connect: return on_connect(s, m.subject);
     default: apply(m, from, answer); return false;

@@ -163,9 +163,8 @@ PEERKIT_DECL result<stream_session::peer> stream_session::authenticate(stream_ow
     sender.session = load_big<std::uint64_t>(plain.data() + sizeof(crypto::signature));
     sender.counter = load_big<std::uint64_t>(plain.data() + sizeof(crypto::signature) + 8);
     byte_view const flags = plain.subspan(sizeof(crypto::signature) + 16);
-    sender.lasting = !flags.empty() && (flags[0] & keep_alive_flag) != std::byte{0};
-    sender.reports = sender.lasting && (flags[0] & progress_flag) != std::byte{0};
-    sender.reassembles = sender.reports && (flags[0] & fragments_flag) != std::byte{0};
+    sender.reports = !flags.empty() && (flags[0] & progress_flag) != std::byte{0};
+    sender.is_supported = !flags.empty() && (flags[0] & fragments_flag) != std::byte{0};
     return sender;
 }
 

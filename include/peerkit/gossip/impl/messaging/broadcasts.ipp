@@ -254,10 +254,10 @@ PEERKIT_DECL bool broadcasts::is_proven_fresh(context node, wire::broadcast_view
     if (forwarder == broadcast.origin() || broadcast.session() >= node.self().first_incarnation()) return true;
     if (windows_.is_expected(broadcast.origin(), broadcast.session(), broadcast.sequence())) return true;
     wire::record_view const author = node.table()[node.table().find(broadcast.origin())].record();
-    // Older releases sign no timestamps. A record without a run key is a registry's copy, which hides the release.
-    bool const is_older_release =
+    // A minimal client signs no timestamps. A record without a run key is a registry's copy, which has no blocks.
+    bool const signs_no_timestamps =
         !author.run_key().empty() && !wire::find_block(author.blocks(), timestamp::block_type);
-    if (is_older_release) return true;
+    if (signs_no_timestamps) return true;
     if (!stamp || stamp->time < node.self().first_incarnation()) return false;
     // A bad signature is not charged to the forwarder, which may have had no reason to check it.
     ++node.counters().signatures_checked;

@@ -33,7 +33,7 @@ PEERKIT_DECL result<membership::slot> request_client::check_message(const_contex
 PEERKIT_DECL request_route& request_client::route_to(context node, short_id key) {
     if (request_route* const known = pending_.route(key)) return *known;
     // Each new route starts above all earlier ones, so no id repeats within a session, even if a route is dropped. The
-    // random bits are for older releases, which do not distinguish the sessions of a client.
+    // protocol asks for a random first id.
     if (id_prefix_ == 0) id_prefix_ = node.draw() >> 41U;
     return pending_.route(key, ++id_prefix_ << 40U | node.draw() >> 26U);
 }
@@ -161,8 +161,8 @@ PEERKIT_DECL void request_client::send_ready(context node, request_route& route)
                          (route.large == 0 || route.under_way > route.large + max_unbatched);
     // UDP beats TCP through a relay, and recovers from loss sooner, but must not congest the link.
     bool const prefers_tcp = is_busy && (route.is_lossy() ? route.may_be_congested() : !is_tcp_relayed(node, to, conn));
-    bool const is_dialling = prefers_tcp && conn == nullptr && !route.single && to != no_slot &&
-                             route.dial_again <= now && dial(node, route, to) != stream_id{};
+    bool const is_dialling = prefers_tcp && conn == nullptr && to != no_slot && route.dial_again <= now &&
+                             dial(node, route, to) != stream_id{};
     auto const load_needs_tcp = [&](pending_request const& req) {
         // Retransmissions would crowd out the handshake, so all but the oldest wait for it.
         if (is_dialling) return req.repeated && req.number >= route.places.low() + request_route::many;
@@ -332,8 +332,7 @@ PEERKIT_DECL void request_client::on_outcome(context node, short_id from, wire::
         }
         [[fallthrough]];
     case wire::response_status::busy:
-        // A receipt: the handler is still running. Release 0.1b also says `busy` when it is overloaded or has discarded
-        // the response, but never handles a request twice, so it is safe to keep polling.
+        // A receipt: the handler is still running.
         req->tries = 1;
         req->repeated = true;
         pending_.running(*route, *req);
@@ -382,12 +381,12 @@ PEERKIT_DECL void request_client::fail_request(context node, pending_request& re
     complete(node, req, delivery_kind::failed, error{why, 0, "request"}, {});
 }
 
-/// Also closes the connection if it served only this request.
+/// Also abandons the dial that the request was waiting for.
 PEERKIT_DECL void request_client::erase(context node, pending_request& req) {
     stream_id const stream = req.stream;
     pending_.erase(req);
     stream_state const* const conn = node.connections().find(stream);
-    if (conn != nullptr && !conn->lasting) node.connections().drop(node, stream, std::nullopt, true);
+    if (conn != nullptr && !conn->session.proven()) node.connections().drop(node, stream, std::nullopt, true);
 }
 
 PEERKIT_DECL void request_client::forget(context node, short_id key, gossip_error why) {
@@ -434,12 +433,11 @@ PEERKIT_DECL void request_client::on_unreachable(context node, short_id key) {
 // ---- TCP connections ------------------------------------------------------------------------------------------------
 
 /// Starts or joins a dial, rotating through the member's addresses, and asks the member to dial back in case that
-/// fails. Returns zero if there is no dial. `route.single` marks an older release: one connection per request.
+/// fails. Returns zero if there is no dial.
 PEERKIT_DECL stream_id request_client::dial(context node, request_route& route, slot to) {
-    if (!route.single) node.dial_backs().request_connection(node, to);
+    node.dial_backs().request_connection(node, to);
     for (stream_state const& conn : node.connections().all()) {
-        if (!route.single && conn.use == purpose::request && conn.partner == route.key && !conn.session.proven() &&
-            conn.works())
+        if (conn.use == purpose::request && conn.partner == route.key && !conn.session.proven() && conn.works())
             return conn.id;
     }
     auto const addresses = node.paths().dial_addresses(node, to);
@@ -458,25 +456,17 @@ PEERKIT_DECL bool request_client::on_stream_opened(context node, stream_state& c
     slot const to = node.table().find(conn.partner);
     if (route == nullptr || to == no_slot) return false;
     route->failed_dials = 0;
-    route->single = !conn.lasting;
     // `send_frames` takes everything in `route->ready`, so set aside the requests that did not wait for this dial.
     std::vector<std::uint16_t> const set_aside = std::exchange(route->ready, {});
     for (std::uint16_t const index : set_aside) pending_.at(index).ready = false;
     pending_.for_each_to(conn.partner, [&](pending_request& req) {
-        if (req.stream == conn.id && (conn.lasting || route->ready.empty())) return pending_.make_ready(*route, req);
-        if (req.stream == conn.id) req.stream = stream_id{}; // an older release serves one request per connection
+        if (req.stream == conn.id) pending_.make_ready(*route, req);
     });
-    bool const used = !route->ready.empty();
-    if (used) send_frames(node, *route, conn);
+    if (!route->ready.empty()) send_frames(node, *route, conn);
     for (std::uint16_t const index : set_aside) {
         if (pending_.at(index).stream != conn.id) make_ready(node, *route, pending_.at(index));
     }
-    if (!conn.lasting) {
-        pending_.for_each_to(conn.partner, [&](pending_request& req) {
-            if (req.by_stream && req.stream == stream_id{} && !req.unconfirmed) make_ready(node, *route, req);
-        });
-    }
-    return used || conn.lasting;
+    return true;
 }
 
 PEERKIT_DECL void request_client::on_connection(context node, short_id key) {

@@ -57,7 +57,7 @@ PEERKIT_DECL void request_server::tick_drain(context node) {
 PEERKIT_DECL bool request_server::pursue_response(context node, served_request& served, std::size_t& burst) {
     slot const at = node.table().find(served.from);
     request_source& client = *served_.source(served.from);
-    if (!node.is_live(at) || !client.numbered()) return false;
+    if (!node.is_live(at)) return false;
     if (served.unsent) return true;
     if (stream_state const* const conn = node.connections().find(served.stream);
         conn != nullptr && conn->flow.paced()) {

@@ -94,8 +94,7 @@ PEERKIT_DECL void request_client::retransmit(context node, pending_request& req)
     if (req.stream == stream_id{}) make_ready(node, route, req); // TCP does its own retransmission
     // Until there is a shared connection, keep asking the member to dial back.
     slot const to = node.table().find(route.key);
-    if (req.stream != stream_id{} && !route.single && to != no_slot &&
-        node.connections().shared_with(route.key) == nullptr)
+    if (req.stream != stream_id{} && to != no_slot && node.connections().shared_with(route.key) == nullptr)
         node.dial_backs().request_connection(node, to);
     req.repeated = true;
     req.tried(node.now());

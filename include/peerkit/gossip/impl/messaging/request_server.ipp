@@ -38,15 +38,12 @@ PEERKIT_DECL membership::slot request_server::check_sender(context node, std::ui
     return at;
 }
 
-/// Returns the state of the sender's session, or null if a later one is known. Older releases are not `numbered`: their
-/// request ids are random.
-PEERKIT_DECL request_source* request_server::client_of(context node, origin const& from, stream_id stream,
-                                                       bool numbered) {
+/// Returns the state of the sender's session, or null if a later one is known.
+PEERKIT_DECL request_source* request_server::client_of(context node, origin const& from, stream_id stream) {
     slot const at = node.sender_slot(from);
     if (at == no_slot) return nullptr;
     stream_state const* const conn = node.connections().find(stream);
-    return served_.source(from.sender, conn != nullptr ? conn->partner_session : node.table()[at].window.session,
-                          numbered);
+    return served_.source(from.sender, conn != nullptr ? conn->partner_session : node.table()[at].window.session);
 }
 
 PEERKIT_DECL void request_server::on_message(context node, byte_view body, origin const& from, reply& answer) {
@@ -59,15 +56,14 @@ PEERKIT_DECL void request_server::on_message(context node, byte_view body, origi
     node.out().deliver({delivery_kind::message, node.table()[at].record().id(), topic, {}, {}}, message->payload);
 }
 
-PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origin const& from, stream_id stream,
+PEERKIT_DECL void request_server::on_request(context node, byte_view body, origin const& from, stream_id stream,
                                              reply& answer) {
     auto const request = wire::request_view::parse(body);
-    if (!request) {
-        node.refuse_malformed();
-        return false;
-    }
+    if (!request) return node.refuse_malformed();
+    // Random ids would defeat the window that deduplicates requests.
+    if ((request->flags & wire::request_view::numbered) == 0) return node.refuse(gossip_error::release_too_old);
     slot const at = check_sender(node, request->life, from, answer, !is_internal(request->topic));
-    if (at == no_slot) return false;
+    if (at == no_slot) return;
     // Gossip may not reach this client before the node stops, and its requests would then go unanswered.
     if (node.self().leaving()) answer.announce(node.self().own_slot());
     // Anti-amplification: reserve the response now, because it may be sent later.
@@ -75,17 +71,13 @@ PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origi
     bool const is_unproven = stream == stream_id{} && !node.paths().is_path_proven(node, at);
     if (is_unproven && !node.transport().may_respond(node, at, node.paths().current_path(node, at),
                                                      transport::overhead + max_response))
-        return false;
-    bool const numbered = (request->flags & wire::request_view::numbered) != 0;
-    request_source* const client = client_of(node, from, stream, numbered);
-    if (client == nullptr) {
-        node.refuse(gossip_error::stale);
-        return false;
-    }
+        return;
+    request_source* const client = client_of(node, from, stream);
+    if (client == nullptr) return node.refuse(gossip_error::stale);
     stream_state* const conn = node.connections().find(stream);
-    if (conn != nullptr && conn->lasting) node.connections().share(*conn);
+    if (conn != nullptr) node.connections().share(*conn);
     auto const respond = [&](wire::response_status status) {
-        return send_status(node, from.sender, stream, request->id, status);
+        send_status(node, from.sender, stream, request->id, status);
     };
     node.self().depend_on_key(from.key_id);
     // At most once: an id that is in progress, or finished and discarded, never reaches the handler again.
@@ -101,14 +93,14 @@ PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origi
     duration const timeout = std::chrono::milliseconds{request->patience};
     if (node.now() < backlog_until_ && timeout < pause_) [[unlikely]] {
         // It may have expired during a pause. If not, the client retransmits, though over TCP only if rejected.
-        if (conn == nullptr) return false;
-        if (numbered) return respond(wire::response_status::overloaded);
+        if (conn != nullptr) respond(wire::response_status::overloaded);
+        return;
     }
     served_request* const served =
         served_.add(*client, request->id, node.now() + timeout + served_requests::grace, node.now());
     if (served == nullptr) { // backpressure
         node.refuse(gossip_error::too_many_requests);
-        return respond(numbered ? wire::response_status::overloaded : wire::response_status::busy);
+        return respond(wire::response_status::overloaded);
     }
     served->stream = stream;
     served->key_id = from.key_id;
@@ -119,11 +111,10 @@ PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origi
         (void)finish(node, served->handle, wire::response_status::refused, {});
     else
         deliver(node, *client, node.table()[at].record().id(), *request, *served);
-    return false;
 }
 
 PEERKIT_DECL bool request_server::on_local_request(context node, wire::request_view const& request) {
-    request_source* const client = served_.source(node.self().key(), node.self().session(), true);
+    request_source* const client = served_.source(node.self().key(), node.self().session());
     if (client == nullptr) return false;
     // Local requests are never retransmitted, so the window can advance past all earlier ids.
     served_.arrived(*client, {request.id, {}});
@@ -150,15 +141,14 @@ PEERKIT_DECL void request_server::deliver(context node, request_source& client, 
     schedule_send(node, client.key);
 }
 
-/// Answers a retransmission with a receipt or the cached response. Returns true if the connection can be closed.
-PEERKIT_DECL bool request_server::on_duplicate(context node, request_source& client, served_request& served,
+/// Answers a retransmission with a receipt or the cached response.
+PEERKIT_DECL void request_server::on_duplicate(context node, request_source& client, served_request& served,
                                                stream_id stream) {
     stream_state const* const conn = node.connections().find(stream);
     stream_id const previous = std::exchange(served.stream, conn != nullptr ? stream : served.stream);
     if (served.waiting) {
-        // Release 0.1b treats any response over TCP, or to a reliable message, as final.
-        bool const looks_final = (conn != nullptr && !conn->lasting) || (served.confirms && !client.numbered());
-        return !served.ready && !looks_final && send_receipt(node, served, stream);
+        if (!served.ready) send_receipt(node, served, stream);
+        return;
     }
     if (served.size > limits::datagram_payload) {
         // TCP will deliver a response that was already written, unless it stalled or the client switched connections.
@@ -177,12 +167,11 @@ PEERKIT_DECL bool request_server::on_duplicate(context node, request_source& cli
     bool const is_alone = client.ready.empty();
     served_.make_ready(client, served);
     if (is_alone) send_ready(node, client);
-    return false;
 }
 
 PEERKIT_DECL void request_server::on_arrived(context node, byte_view body, origin const& from, stream_id stream) {
     auto const completed = wire::arrived_view::parse(body);
-    request_source* const client = completed ? client_of(node, from, stream, true) : nullptr;
+    request_source* const client = completed ? client_of(node, from, stream) : nullptr;
     if (client == nullptr) return;
     served_.arrived(*client, *completed);
     // A request over TCP is not retransmitted, so it has drawn no receipt. Send one before it blocks the window.
@@ -219,24 +208,21 @@ PEERKIT_DECL void request_server::serve_flush(context node, byte_view payload, s
 
 // ---- Responding -----------------------------------------------------------------------------------------------------
 
-/// Sends a response without a payload. Returns true if the connection can be closed.
-PEERKIT_DECL bool request_server::send_status(context node, short_id to, stream_id stream, std::uint64_t id,
+/// Sends a response without a payload.
+PEERKIT_DECL void request_server::send_status(context node, short_id to, stream_id stream, std::uint64_t id,
                                               wire::response_status status) {
     auto const write = [&](wire::packet_writer& packet) { (void)wire::response_view{id, status, {}}.write(packet); };
-    stream_state* const conn = node.connections().find(stream);
-    if (conn == nullptr) {
+    if (stream_state* const conn = node.connections().find(stream))
+        node.transport().send_frame(node, *conn, write);
+    else
         node.transport().send(node, node.table().find(to), write, transport::max_unproven_response);
-        return false;
-    }
-    node.transport().send_frame(node, *conn, write);
-    return !conn->lasting;
 }
 
 /// Acknowledges a request whose result is pending. A reliable message gets `busy`, because `confirmed` would end it.
-PEERKIT_DECL bool request_server::send_receipt(context node, served_request& served, stream_id stream) {
+PEERKIT_DECL void request_server::send_receipt(context node, served_request& served, stream_id stream) {
     served.told = true;
-    return send_status(node, served.from, stream, served.id,
-                       served.confirms ? wire::response_status::busy : wire::response_status::confirmed);
+    send_status(node, served.from, stream, served.id,
+                served.confirms ? wire::response_status::busy : wire::response_status::confirmed);
 }
 
 PEERKIT_DECL result<void> request_server::finish(context node, request_id handle, wire::response_status status,
@@ -255,8 +241,6 @@ PEERKIT_DECL result<void> request_server::finish(context node, request_id handle
         node.request_client().on_outcome(node, node.self().key(), {id, status, payload});
         return {};
     }
-    // Older releases do not know `failed`.
-    if (status == wire::response_status::failed && !client.numbered()) status = wire::response_status::refused;
     bool const send_now = client.ready.empty() && client.held <= max_unbatched;
     served_.answered(*served, status, payload);
     if (send_now)
@@ -315,7 +299,7 @@ PEERKIT_DECL stream_id request_server::apply_backpressure(context node, request_
         return served_.at(index).answer.size() > limits::datagram_payload;
     };
     auto const first_large = std::find_if(client.ready.begin(), client.ready.end(), is_large);
-    if (!client.numbered() || (client.queued.empty() && first_large == client.ready.end())) return stream_id{};
+    if (client.queued.empty() && first_large == client.ready.end()) return stream_id{};
     stream_state* conn = node.connections().shared_with(client.key);
     if (conn == nullptr)
         conn = node.connections().find(served_.at(client.queued.empty() ? *first_large : client.queued.back()).stream);
@@ -376,12 +360,10 @@ PEERKIT_DECL void request_server::send_ready(context node, request_source& clien
                     return;
             }
         };
-        if (conn != nullptr) {
+        if (conn != nullptr)
             node.transport().send_frame(node, *conn, write);
-            if (!conn->lasting) node.connections().drop(node, stream, std::nullopt, true);
-        } else {
+        else
             node.transport().send(node, at, write, transport::max_unproven_response);
-        }
         if (i == before) ++i; // too large for an unproven address; the client will ask again
     }
     for (std::uint16_t const index : client.ready) {
@@ -391,7 +373,7 @@ PEERKIT_DECL void request_server::send_ready(context node, request_source& clien
         served.sent_at = node.now();
         served.stream_end = 0;
         bool const is_large = served.answer.size() > limits::datagram_payload;
-        if (is_large && client.numbered()) served_.set_unsent(client, served, served.queued || !served.sent);
+        if (is_large) served_.set_unsent(client, served, served.queued || !served.sent);
     }
     client.ready.clear();
     if (stream_state* const conn = paced == stream_id{} ? nullptr : node.connections().find(paced))
@@ -407,8 +389,7 @@ PEERKIT_DECL stream_id request_server::response_connection(context node, request
     stream_state const* conn = served.stream == stream_id{} ? nullptr : node.connections().find(served.stream);
     if (conn == nullptr && is_large) conn = node.connections().shared_with(client.key);
     if (conn == nullptr) return stream_id{};
-    return !is_large && conn->lasting && !conn->flow.paced() && client.unread > max_unread_ahead ? stream_id{}
-                                                                                                 : conn->id;
+    return !is_large && !conn->flow.paced() && client.unread > max_unread_ahead ? stream_id{} : conn->id;
 }
 
 /// Returns false if it does not fit. Over UDP, a large response is replaced by the advice to ask again over TCP.

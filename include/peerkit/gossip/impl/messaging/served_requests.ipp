@@ -8,7 +8,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL request_source* served_requests::source(short_id from, std::uint64_t session, bool numbered) {
+PEERKIT_DECL request_source* served_requests::source(short_id from, std::uint64_t session) {
     request_source& found = sources_[from];
     if (found.session > session) return nullptr;
     found.retired = never;
@@ -16,9 +16,9 @@ PEERKIT_DECL request_source* served_requests::source(short_id from, std::uint64_
         found.key = from;
         release_all(found);
         found.session = session;
-        found.places = detail::number_window{numbered ? 0 : detail::number_window::unordered};
+        found.places = detail::number_window{};
     }
-    return found.numbered() == numbered ? &found : nullptr;
+    return &found;
 }
 
 PEERKIT_DECL request_source* served_requests::source(short_id from) noexcept {
@@ -32,7 +32,7 @@ PEERKIT_DECL served_request* served_requests::find(request_source const& by, std
 }
 
 PEERKIT_DECL bool served_requests::is_over(request_source const& by, std::uint64_t id) const noexcept {
-    return by.numbered() && by.places[id] == (id < by.places.low() ? 0 : 1);
+    return by.places[id] == (id < by.places.low() ? 0 : 1);
 }
 
 PEERKIT_DECL served_request* served_requests::find(request_id handle) noexcept {
@@ -48,7 +48,7 @@ PEERKIT_DECL served_request const* served_requests::find(request_id handle) cons
 
 PEERKIT_DECL served_request* served_requests::add(request_source& by, std::uint64_t id, time_point until,
                                                   time_point now) {
-    if (by.numbered() && id >= by.places.low() + wire::arrived_view::window) return nullptr;
+    if (id >= by.places.low() + wire::arrived_view::window) return nullptr;
     auto const crowded = [&] {
         return held_ >= capacity_ || (held_ >= capacity_ / 2 && by.held > capacity_ / 4) || by.unread > most_unread ||
                unsent_bytes_ > limits::stream_total || by.unsent_bytes > most_unread;
@@ -88,7 +88,7 @@ PEERKIT_DECL void served_requests::answered(served_request& of, wire::response_s
     of.waiting = false;
     of.status = status;
     keep(by, of, answer);
-    if (by.numbered()) hold(by, of, false);
+    hold(by, of, false);
     make_ready(by, of);
 }
 
@@ -120,16 +120,15 @@ PEERKIT_DECL void served_requests::trim(request_source& by) {
         if (found == nullptr) return false;
         request_source& of = sources_.at(found->from);
         keep(of, *found, {});
-        found->status = of.numbered() ? wire::response_status::not_kept : wire::response_status::busy;
+        found->status = wire::response_status::not_kept;
         return true;
     };
-    while (by.numbered() && by.kept - by.unsent_bytes > max_bytes_ / 4 &&
+    while (by.kept - by.unsent_bytes > max_bytes_ / 4 &&
            drop([&](served_request const& e) { return e.from == by.key; })) {}
     while (bytes_ - unsent_bytes_ > max_bytes_ && drop([](served_request const&) { return true; })) {}
 }
 
 PEERKIT_DECL void served_requests::arrived(request_source& by, wire::arrived_view const& told) {
-    if (!by.numbered()) return;
     by.places.pass(told.low, [&](detail::number_window::value place) {
         if (place < 2) return false;
         served_request& e = entries_[place - 2U];
@@ -151,14 +150,7 @@ PEERKIT_DECL void served_requests::forget(short_id from) noexcept {
     request_source* const by = source(from);
     if (by == nullptr) return;
     for (served_request& e : entries_) {
-        if (e.handle == request_id{} || e.from != from) continue;
-        if (by->numbered()) {
-            let_go(*by, e);
-        } else {
-            e.waiting = false;
-            keep(*by, e, {});
-            e.status = wire::response_status::busy;
-        }
+        if (e.handle != request_id{} && e.from == from) let_go(*by, e);
     }
 }
 
@@ -235,7 +227,7 @@ PEERKIT_DECL void served_requests::release_all(request_source& by) noexcept {
 }
 
 PEERKIT_DECL void served_requests::let_go(request_source& by, served_request& of) noexcept {
-    by.places.set(of.id, by.numbered() && of.id >= by.places.low() ? 1 : 0);
+    by.places.set(of.id, of.id >= by.places.low() ? 1 : 0);
     release(by, of);
 }
 

@@ -132,7 +132,7 @@ PEERKIT_DECL void dial_backs::on_connected(short_id key) noexcept {
 
 PEERKIT_DECL bool dial_backs::on_opened(context node, stream_state& s) {
     on_connected(s.partner);
-    if (!s.shared || !(is_relayed(s.where) || contains(awaiting_dial_, s.partner, node.now()))) return false;
+    if (!is_relayed(s.where) && !contains(awaiting_dial_, s.partner, node.now())) return false;
     node.transport().send_frame(node, s, [&](wire::packet_writer& packet) { packet.connect(s.partner); });
     on_arranged(node, s);
     return true;

@@ -70,7 +70,7 @@ PEERKIT_DECL bool engine_core::on_connect(stream_state& s, short_id target) {
         relay_server_.splice(*this, s, target);
         return true;
     }
-    if (!s.lasting || table_.find(s.partner) == no_slot) {
+    if (table_.find(s.partner) == no_slot) {
         connections_.drop(*this, s.id, error{gossip_error::unknown_subject, 0, "connect"}, true);
         return true;
     }

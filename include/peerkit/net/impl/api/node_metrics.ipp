@@ -64,7 +64,7 @@ inline void write_absent(node_base const& of, metrics_writer& out) {
     if (why == other_network_name) return "network_name";
     if (why == closed_unanswered) return "rejected";
     if (why == identity_in_use) return "identity";
-    if (why == older_version || why == newer_version) return "version";
+    if (why == older_version || why == newer_version || why == older_release) return "version";
     if (why == datagrams_blocked || why == no_datagrams) return "datagrams";
     if (why == unreachable_address || why == double_address) return "address";
     if (why == no_relay) return "path";

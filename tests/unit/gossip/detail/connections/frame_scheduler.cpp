@@ -87,7 +87,7 @@ TEST_CASE("lanes take turns, so a short message overtakes a long one") {
     CHECK(link.fragments == 7);
 }
 
-TEST_CASE("a message that fits into a frame is written whole, as release 0.3 expects") {
+TEST_CASE("a message that fits into a frame is written whole") {
     loopback link;
     link.push(lane::responses, 1, payload(limits::payload));
     link.transfer(limits::stream_frame);

@@ -37,15 +37,6 @@ TEST_CASE("a straggler is found below the window until it is set to 0") {
     CHECK(all[1] == 0);
 }
 
-TEST_CASE("an unordered window finds numbers that were set in any order") {
-    number_window all{number_window::unordered};
-    all.set(77, 1);
-    all.set(5, 2);
-    CHECK(all[77] == 1);
-    CHECK(all[5] == 2);
-    CHECK(all[6] == 0);
-}
-
 TEST_CASE("a window agrees with a map under random sets and passes") {
     std::mt19937_64 random{7};
     number_window all{1U << 20U};

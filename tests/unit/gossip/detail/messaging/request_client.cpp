@@ -90,7 +90,7 @@ TEST_CASE("an unanswered request is retransmitted, then falls back to TCP, then 
         }));
         REQUIRE(s.delivered.size() == 1);
         CHECK(s.delivered[0].payload.size() == 50'000);
-        CHECK(s.closed_by_engine(s.dials[0].id));
+        CHECK_FALSE(s.closed_by_engine(s.dials[0].id));
     }
     SUBCASE("no response arrives") {
         s.closed(s.dials[0].id);
@@ -138,17 +138,18 @@ TEST_CASE("an acknowledged request stays on UDP, and the server's failure status
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a busy member of an older release is polled again, because it may have handled the request") {
+TEST_CASE("a reliable message whose handler is still busy is polled until it is confirmed") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
-    auto const id = ask(s, p, text("q"), 20s);
+    auto const id =
+        s.call([&](auto& e, auto now, auto& out) { return e.send_reliably(p.id(), "note", text("x"), 20s, now, out); });
     s.forget();
     answer(s, p, *id, response_status::busy);
     CHECK(s.delivered.empty());
     s.advance(300ms);
     REQUIRE(s.sent_count(message_type::request) == 1);
-    answer(s, p, *id, response_status::answered, text("a"));
-    CHECK(delivered(s, delivery_kind::response) == 1);
+    answer(s, p, *id, response_status::confirmed);
+    CHECK(delivered(s, delivery_kind::confirmed) == 1);
 }
 
 TEST_CASE("a request to an overloaded member is retried a few times, then fails as not handled") {
@@ -209,7 +210,6 @@ TEST_CASE("a request is retransmitted at once when later datagrams are answered 
 TEST_CASE("large requests share one TCP connection, which stays open until it is idle") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
-    p.lasting = true;
     s.forget();
     auto const first = ask(s, p, bytes(5000)), second = ask(s, p, bytes(5000));
     s.advance(0s);
@@ -253,7 +253,6 @@ TEST_CASE("large requests share one TCP connection, which stays open until it is
 TEST_CASE("a large request that an overloaded member rejected is retried on the same connection") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
-    p.lasting = true;
     s.forget();
     auto const id = ask(s, p, bytes(5000), 20s);
     s.advance(0s);
@@ -272,26 +271,9 @@ TEST_CASE("a large request that an overloaded member rejected is retried on the 
     CHECK(s.frames.size() == 2);
 }
 
-TEST_CASE("a member of an older release gets a separate connection for each large request") {
-    stage s{quiet()};
-    puppet& p = s.add_member(1);
-    s.forget();
-    REQUIRE(ask(s, p, bytes(5000)));
-    REQUIRE(ask(s, p, bytes(5000)));
-    s.advance(0s);
-    REQUIRE(s.dials.size() == 1);
-    s.opened(s.dials[0].id);
-    s.advance(0s);
-    CHECK(s.frames.size() == 1);
-    REQUIRE(s.dials.size() == 2);
-    s.opened(s.dials[1].id);
-    CHECK(s.frames.size() == 2);
-}
-
 TEST_CASE("sustained load moves requests to TCP, and they return to UDP when it stalls") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
-    p.lasting = true;
     std::vector<request_id> open;
     auto const go_on = [&] {
         for (request_id const id : std::exchange(open, {})) answer(s, p, id, response_status::answered);
@@ -315,7 +297,6 @@ TEST_CASE("requests move to TCP before they exceed the member's datagram rate li
     t.packets_per_source = 100;
     stage s{t};
     puppet& p = s.add_member(1);
-    p.lasting = true;
     for (int i = 0; i < 60; ++i) {
         CHECK(s.dials.empty() == (i < 52));
         answer(s, p, *ask(s, p, text("q")), response_status::answered);

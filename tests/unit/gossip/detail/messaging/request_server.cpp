@@ -83,12 +83,13 @@ TEST_CASE("a large response to a UDP request makes the client ask again over TCP
     CHECK(response_view::parse(last(s, message_type::response)->record)->status == response_status::by_stream);
     auto const id = s.accept(p.where);
     puppet_stream stream{p, puppet_stream::side::dialer};
-    s.frame(*id,
-            stream.frame([&](auto& packet) { CHECK(request_view{1, 9, 0, 5000, "ask", text("q")}.write(packet)); }));
+    s.frame(*id, stream.frame([&](auto& packet) {
+        CHECK(request_view{1, 9, request_view::numbered, 5000, "ask", text("q")}.write(packet));
+    }));
     auto const got = stream.open(s.frames.at(0).frame);
     REQUIRE(got);
     CHECK(response_view::parse(got->front().record)->payload.size() == 5000);
-    CHECK(s.closed_by_engine(*id));
+    CHECK_FALSE(s.closed_by_engine(*id));
     CHECK(s.delivered.size() == 1);
     CHECK(s.fault == "");
 }
@@ -98,8 +99,9 @@ TEST_CASE("a request over TCP is answered on the same connection, even after a d
     puppet& p = s.add_member(1);
     auto const id = s.accept(p.where);
     puppet_stream stream{p, puppet_stream::side::dialer};
-    s.frame(*id, stream.frame(
-                     [&](auto& packet) { CHECK(request_view{1, 9, 0, 5000, "ask", bytes(40'000)}.write(packet)); }));
+    s.frame(*id, stream.frame([&](auto& packet) {
+        CHECK(request_view{1, 9, request_view::numbered, 5000, "ask", bytes(40'000)}.write(packet));
+    }));
     REQUIRE(s.delivered.size() == 1);
     CHECK(s.delivered[0].payload.size() == 40'000);
     CHECK_FALSE(s.closed_by_engine(*id));
@@ -109,7 +111,7 @@ TEST_CASE("a request over TCP is answered on the same connection, even after a d
     CHECK(s.sent.empty());
     REQUIRE(s.frames.size() == 1);
     CHECK(as_text(response_view::parse(stream.open(s.frames[0].frame)->front().record)->payload) == "a");
-    CHECK(s.closed_by_engine(*id));
+    CHECK_FALSE(s.closed_by_engine(*id));
     CHECK(s.fault == "");
 }
 
@@ -178,17 +180,22 @@ TEST_CASE("a duplicate does not confirm a reliable message that the application 
     CHECK(outcomes(s.sent) == expected);
 }
 
-TEST_CASE("a handler's failure is reported as such, or as a refusal to older releases") {
+TEST_CASE("a handler's failure is reported as such") {
     stage s{quiet()};
-    puppet &now = s.add_member(1), &before = s.add_member(2);
-    numbered(s, now, 100, 100, text("x"));
-    request(s, before, 7, "ask", text("x"));
-    REQUIRE(s.delivered.size() == 2);
+    numbered(s, s.add_member(1), 100, 100, text("x"));
+    request_id const handle = s.delivered.at(0).what.request;
     s.forget();
-    for (auto const& d : s.delivered) {
-        CHECK(s.call([&](auto& e, auto at, auto& out) { return e.report_failure(d.what.request, at, out); }));
-    }
-    CHECK(outcomes(s.sent) == outcome_list{{100, response_status::failed}, {7, response_status::refused}});
+    CHECK(s.call([&](auto& e, auto now, auto& out) { return e.report_failure(handle, now, out); }));
+    CHECK(outcomes(s.sent) == outcome_list{{100, response_status::failed}});
+}
+
+TEST_CASE("a request that is not numbered is neither handled nor answered") {
+    stage s{quiet()};
+    auto const reply =
+        s.deliver(s.add_member(1), [](auto& packet) { CHECK(request_view{1, 9, 0, 5000, "ask", {}}.write(packet)); });
+    CHECK(reply.empty());
+    CHECK(s.delivered.empty());
+    CHECK(s.refused(gossip_error::release_too_old) == 1);
 }
 
 TEST_CASE("a numbered request is not handled again after its client has the response") {
@@ -298,7 +305,6 @@ TEST_CASE("a response to a client's earlier session does not reach its later one
 TEST_CASE("an accepted connection carries requests both ways, and small responses overtake large ones") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
-    p.lasting = true;
     auto const id = s.accept(p.where);
     puppet_stream stream{p, puppet_stream::side::dialer};
     auto const ask_for = [&](std::uint64_t number) {

@@ -23,12 +23,10 @@ std::vector<std::byte> filled(std::size_t size) { return std::vector<std::byte>(
 
 /// A member whose ids count up from `low`.
 request_source& numbered(served_requests& all, std::uint64_t key, std::uint64_t low = 1000, std::uint64_t session = 1) {
-    request_source& made = *all.source(short_id{key}, session, true);
+    request_source& made = *all.source(short_id{key}, session);
     all.arrived(made, {low, {}});
     return made;
 }
-/// A member of an earlier release.
-request_source& unnumbered(served_requests& all, std::uint64_t key) { return *all.source(short_id{key}, 1, false); }
 
 /// The host answers, and the answer is sent.
 void answer(served_requests& all, request_source& by, served_request& of, std::size_t size) {
@@ -186,40 +184,12 @@ TEST_CASE("a later run of a member begins anew, and an earlier one is not heard 
     served_requests all{16, 1000};
     request_source& by = numbered(all, 1, 1000, 5);
     request_id const handle = all.add(by, 1000, start + 5s, start)->handle;
-    CHECK(all.source(short_id{1}, 4, true) == nullptr);
+    CHECK(all.source(short_id{1}, 4) == nullptr);
     request_source& next = numbered(all, 1, 1000, 6);
     CHECK(all.find(handle) == nullptr);
     CHECK(all.find(next, 1000) == nullptr);
     CHECK_FALSE(all.is_over(next, 1000));
     CHECK(all.size() == 0);
-}
-
-TEST_CASE("requests with random ids are remembered until their sender has given up") {
-    served_requests all{8, 1000};
-    for (std::uint64_t i = 0; i < 8; ++i) {
-        request_source& by = unnumbered(all, i);
-        served_request* const made = all.add(by, 7'000 - i, start + 10s + std::chrono::seconds{i}, start);
-        REQUIRE(made != nullptr);
-        answer(all, by, *made, 10);
-    }
-    CHECK(all.add(unnumbered(all, 9), 9, start + 60s, start + 9s) == nullptr);
-    CHECK(all.find(unnumbered(all, 3), 6'997) != nullptr);
-    REQUIRE(all.add(unnumbered(all, 9), 9, start + 60s, start + 11s) != nullptr);
-    CHECK(all.find(unnumbered(all, 0), 7'000) == nullptr);
-    CHECK(all.find(unnumbered(all, 3), 6'997) != nullptr);
-    CHECK(all.check_invariants() == 0);
-}
-
-TEST_CASE("the answers to a member of an earlier release take all the memory for answers, as they did before") {
-    served_requests all{64, 1000};
-    request_source& by = unnumbered(all, 1);
-    for (std::uint64_t id = 1; id <= 12; ++id) {
-        served_request* const made = all.add(by, id, start + 5s, start);
-        REQUIRE(made != nullptr);
-        answer(all, by, *made, 100);
-    }
-    CHECK(all.answer_bytes() == 1000);
-    CHECK(all.check_invariants() == 0);
 }
 
 TEST_CASE("no request is handled twice, whatever is lost, repeated, reordered or given up") {

@@ -35,7 +35,6 @@ void dial_back(Stage& s, puppet const& member, puppet_stream& back) {
 TEST_CASE("after failing to connect for a probe period, a node asks for a dial-back and sends its request on it") {
     stage s;
     puppet& member = s.add_member(1);
-    member.lasting = true;
     request_large(s, member);
     REQUIRE(s.advance(900ms));
     CHECK(s.sent_count(message_type::connect) == 0);
@@ -53,7 +52,6 @@ TEST_CASE("after failing to connect for a probe period, a node asks for a dial-b
 TEST_CASE("a dial-back retransmits an overdue small request, whose response may be large") {
     relay_stage s;
     puppet& member = s.add_member(1);
-    member.lasting = true;
     request(s, member, 10);
     s.sleep(1s);
     s.tick();
@@ -69,7 +67,6 @@ TEST_CASE("a dial-back retransmits an overdue small request, whose response may 
 TEST_CASE("a node whose own dial succeeds asks for no dial-back") {
     stage s;
     puppet& member = s.add_member(1);
-    member.lasting = true;
     request_large(s, member);
     s.opened(s.dials.at(0).id);
     REQUIRE(s.advance(5s));
@@ -79,7 +76,6 @@ TEST_CASE("a node whose own dial succeeds asks for no dial-back") {
 TEST_CASE("a node dials back once, to an announced address, and confirms with a connect frame") {
     relay_stage s;
     puppet& member = s.add_member(1);
-    member.lasting = true;
     for (int i = 0; i < 3; ++i)
         s.deliver(member, [&](auto& packet) { packet.connect(member.key()); }, public_address(9));
     REQUIRE(s.dials.size() == 1);

@@ -134,7 +134,6 @@ TEST_CASE("after an indirect ping, a node assumes a firewall if a relay acknowle
     SUBCASE("the relay does not connect") {}
     SUBCASE("the relay connects") {
         is_firewalled = false;
-        s.members[0]->lasting = true;
         puppet_stream stream{*s.members[0], puppet_stream::side::dialer};
         s.frame(s.accept(s.members[0]->where).value(),
                 stream.frame([&](auto& packet) { packet.connect(s->id().short_id()); }));
