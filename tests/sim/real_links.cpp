@@ -35,6 +35,19 @@ TEST_CASE("a flood of small requests moves to TCP instead of overflowing the upl
     CHECK(c.suspicions() == 0);
 }
 
+TEST_CASE("large broadcasts cross a slow link once, and do not hold up the requests on it") {
+    nat_cluster c{{.public_nodes = 2, .relays = 0, .behind_nat = 0}};
+    c.start();
+    c.net().set_uplink(0, {.bits_per_second = 100'000, .queue_bytes = 5'000});
+    c.calls(0, 1, 1, 60s, {.size = 2'000});
+    c.run_for(5s);
+    for (int i = 0; i < 2; ++i) c.apps.broadcast(0, 40'000);
+    c.finish();
+    CHECK(c.broadcasts_missing() == 0);
+    CHECK(c[1].counters().broadcasts_repeated == 0);
+    CHECK(c.failures() == 0);
+}
+
 TEST_CASE("a loaded connection that slows down is not bypassed with datagrams") {
     nat_cluster c{{.public_nodes = 2, .relays = 0, .behind_nat = 0}};
     c.start();

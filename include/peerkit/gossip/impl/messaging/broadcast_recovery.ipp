@@ -183,7 +183,8 @@ PEERKIT_DECL bool broadcasts::fetch_from_origins(context node) {
 /// Fetches over the existing connection or a new one. Returns false if the fetch cannot start yet.
 PEERKIT_DECL bool broadcasts::fetch_over_tcp(context node, slot from, std::span<wire::broadcast_range const> wanted) {
     short_id const key = node.table()[from].key;
-    // Older releases close a connection after a fetch, so reuse it only for a member that does NAT traversal.
+    // Fetched broadcasts bypass flow control, so on a slow link they would hold up the requests of a shared connection,
+    // and be fetched again meanwhile. Use that connection only if a dial may not get through.
     if (stream_state* const conn = node.connections().shared_with(key);
         conn != nullptr && (conn->arranged || node.paths().is_behind_nat(from))) {
         send_fetch(node, *conn, wanted);
