@@ -58,7 +58,9 @@ public:
     explicit dns_reply(dns_query const& to, unsigned code = 0) : dns_reply{to, to.name, code} {}
     /// With the question that the server claims to have been asked.
     dns_reply(dns_query const& to, peerkit::wire::dns_name const& question, unsigned code = 0)
-        : out_{room_, {.id = to.id, .flags = static_cast<std::uint16_t>(0x8180U | code)}} {
+        : out_{room_,
+               {.id = to.id, .flags = static_cast<std::uint16_t>(0x8180U | code)},
+               peerkit::wire::dns_srv_targets::whole} {
         done(out_.question(question, to.type));
     }
     dns_reply(dns_reply const&) = delete;

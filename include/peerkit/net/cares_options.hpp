@@ -23,12 +23,13 @@ namespace net {
 /// The settings of a `cares_resolver`.
 struct cares_options {
     /// Addresses of name servers, with or without a port, separated by commas, in order of preference:
-    /// "192.0.2.1, [2001:db8::1]:5353, fe80::1%eth0". Empty: those of the system.
+    /// "192.0.2.1, [2001:db8::1]:5353, fe80::1%eth0". Empty: those of the system. Before c-ares 1.24, the first IPv6
+    /// server decides the interface for all IPv6 servers.
     std::string servers{};
     /// The port of servers that are given without one.
     std::uint16_t port = 53;
-    /// If a server has not answered after this time, the next one is asked as well. Each server is asked again at
-    /// growing intervals.
+    /// How long c-ares waits for a server before it abandons it for the next, so keep it above the servers' RTT. It
+    /// doubles with each pass through the list. From c-ares 1.32, it adapts to the latency and is at least 250 ms.
     std::chrono::milliseconds server_timeout{500};
     /// How many queries may run at once. Others wait, which counts towards their timeout.
     std::size_t max_queries = 256;

@@ -13,7 +13,6 @@
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/cares_options.hpp>
-#include <peerkit/net/detail/io/file_read.hpp>
 #include <peerkit/net/resolver.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/sys/socket.hpp>
@@ -60,8 +59,9 @@ namespace net {
 /// @endcode
 /// @par Errors
 /// Of `discovery::discovery_error`: `unresolved` (position: the code of c-ares, 4: no such name, 1: no such record);
-/// `server_failed` (3: SERVFAIL, 6: REFUSED, 11: no server could be reached); `timed_out`; `bad_reply`; `unavailable`
-/// (position: errno; ECANCELED: stopped, or the resolver was destroyed); `bad_option` for wrong `servers`
+/// `server_failed` (3: SERVFAIL, 6: REFUSED, 11: no server could be reached, or with c-ares 1.18, each of several
+/// servers failed); `timed_out`; `bad_reply`; `unavailable` (position: errno; ECANCELED: stopped, or the resolver was
+/// destroyed); `bad_option` for wrong `servers`
 /// @par Lifetime
 /// It may be moved while lookups run. Destroying it ends them. Destroy it before its `io_context`.
 /// @par Thread safety

@@ -395,6 +395,57 @@ TEST_CASE("when the first server is silent or fails, the next one is asked") {
     fails(finish(loop, resolver.resolve(stop, ask("ok.pk.test"))), discovery_error::server_failed);
 }
 
+TEST_CASE("a server that is slower than the timeout is asked again if the next one is silent") {
+    std::atomic<bool> second_asked{false};
+    dns_server const slow{[&](dns_query const& query) {
+        while (!second_asked) std::this_thread::sleep_for(1ms);
+        return scripted(query);
+    }};
+    dns_server const silent{[&](dns_query const&) {
+        second_asked = true;
+        return dns_replies{};
+    }};
+    asio::io_context loop;
+    cares_resolver resolver{loop.get_executor(), {.servers = slow.at() + "," + silent.at(), .server_timeout = 50ms}};
+    CHECK(finish(loop, resolver.resolve(std::make_shared<stop_state>(), ask("ok.pk.test"))));
+}
+
+TEST_CASE("SERVFAIL and REFUSED fail over without a timeout, and the error has a reason if all servers fail") {
+    dns_server const failing{[](dns_query const& query) { return dns_replies{dns_reply{query, 2}.bytes()}; }};
+    dns_server const refusing{[](dns_query const& query) { return dns_replies{dns_reply{query, 5}.bytes()}; }};
+    world ask_for;
+    auto const look_up = [&](std::string const& servers) {
+        cares_resolver resolver{ask_for.loop.get_executor(), {.servers = servers, .server_timeout = 1h}};
+        return finish(ask_for.loop, resolver.resolve(ask_for.stop, ask("ok.pk.test", 2s, 2)));
+    };
+    CHECK(look_up(failing.at() + "," + refusing.at() + "," + ask_for.server.at()));
+    auto const none = look_up(failing.at() + "," + refusing.at());
+    fails(none, discovery_error::server_failed);
+    auto const reason = none.error().field(); // c-ares 1.18 keeps no response code
+    CHECK((reason.starts_with("SERVFAIL") || reason.starts_with("REFUSED") || reason.starts_with("every name server")));
+}
+
+TEST_CASE("a first server that has recovered is preferred again") {
+    std::atomic<bool> is_down{true};
+    dns_server const first{
+        [&](dns_query const& query) { return is_down ? dns_replies{dns_reply{query, 2}.bytes()} : scripted(query); }};
+    world ask_for;
+    cares_resolver resolver{ask_for.loop.get_executor(), at(first.at() + "," + ask_for.server.at())};
+    CHECK(finish(ask_for.loop, resolver.resolve(ask_for.stop, ask("ok1.pk.test"))));
+    is_down = false;
+    CHECK(finish(ask_for.loop, resolver.resolve(ask_for.stop, ask("ok2.pk.test"))));
+    CHECK(first.times("ok2.pk.test", dns_type::a) != 0);
+}
+
+TEST_CASE("the query over TCP fails over too") {
+    dns_server const silent{[](dns_query const&) { return dns_replies{}; }};
+    world ask_for;
+    cares_resolver resolver{ask_for.loop.get_executor(), at(silent.at() + "," + ask_for.server.at())};
+    auto const got =
+        finish(ask_for.loop, resolver.resolve(ask_for.stop, ask("many.pk.test", 10s, 2, address_families::v4)));
+    CHECK(got.value().addresses.size() == 200);
+}
+
 TEST_CASE("a server that does not exist is a failure, not an answer") {
     std::string nowhere;
     {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Asks one name server, with c-ares on Asio.
+// Queries a list of name servers, with c-ares on Asio.
 #ifndef PEERKIT_NET_DETAIL_DISCOVERY_CARES_CHANNEL_HPP
 #define PEERKIT_NET_DETAIL_DISCOVERY_CARES_CHANNEL_HPP
 
@@ -22,8 +22,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <filesystem>
-#include <fstream>
 #include <functional>
 #include <iterator>
 #include <memory>
@@ -42,25 +40,27 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// One channel of c-ares 1.18 or later, to one name server. Queries run beside each other, over UDP or over TCP;
-/// never with search domains or a hosts file. A truncated reply and a failure of the server are passed on as they are.
-/// A silent server is asked five times, at growing intervals; an answer to any of these counts. The first one is
-/// `cares_options::server_timeout` before c-ares 1.32, later versions make it five times the server's usual latency.
+/// One channel of c-ares 1.18 or later. Queries run concurrently, over UDP or over TCP, and never use search domains or
+/// a hosts file. A truncated reply is passed on as it is.
 ///
-/// For `cares_group`, which asks several servers. Held by `std::shared_ptr`; used from `executor` only, and destroyed
-/// before its context. While a query is under way the context has work.
+/// c-ares fails over to the next server after a timeout, a network error, SERVFAIL or REFUSED. It goes through the list
+/// five times over UDP, doubling the timeout each time, and once over TCP. The first timeout is
+/// `cares_options::server_timeout`; from 1.32, it becomes five times the server's average latency once that is known,
+/// and is at least 250 ms. A reply that arrives after the query has moved on to another server is dropped.
+///
+/// For `cares_resolver`. Held by `std::shared_ptr`; used from `executor` only, and destroyed before its context. While
+/// a query is under way the context has work.
 class cares_channel : public std::enable_shared_from_this<cares_channel> {
 public:
     /// Called once for each query, with the status of c-ares and, if there is one, the reply, which lasts as
-    /// long as the call. Possibly before `ask` returns. Must not throw, `cancel`, or destroy the channel; may `ask`
-    /// again, unless the status is ARES_ECANCELLED or ARES_EDESTRUCTION.
+    /// long as the call. Possibly before `ask` returns. Must not throw or destroy the channel; may `ask` again,
+    /// unless the status is ARES_EDESTRUCTION.
     using done = std::function<void(int status, byte_view reply)>;
 
-    /// @par Errors `unavailable` (ENOMEM, EIO: c-ares does not start, or does not take the server)
-    [[nodiscard]] PEERKIT_DECL static result<std::shared_ptr<cares_channel>> open(asio::any_io_executor const& executor,
-                                                                                  cares_options const& options,
-                                                                                  detail::name_server const& server,
-                                                                                  bool over_tcp = false);
+    /// @par Errors `unavailable` (ENOMEM, EIO: c-ares does not start, or does not take the servers)
+    [[nodiscard]] PEERKIT_DECL static result<std::shared_ptr<cares_channel>> open(
+        asio::any_io_executor const& executor, cares_options const& options,
+        std::span<detail::name_server const> servers, bool over_tcp = false);
 
     /// Every query under way is answered with ARES_EDESTRUCTION.
     ~cares_channel() {
@@ -69,11 +69,6 @@ public:
 
     /// Asks for the records of an absolute name, written without the final dot.
     PEERKIT_DECL void ask(char const* name, wire::dns_type type, done then);
-    /// Every query under way is answered with ARES_ECANCELLED, now.
-    void cancel() {
-        ::ares_cancel(channel_);
-        arm();
-    }
     [[nodiscard]] std::size_t under_way() const noexcept { return under_way_; }
 
 private:
@@ -91,18 +86,20 @@ private:
         bool waiting_to_read = false, waiting_to_write = false;
     };
 
-    cares_channel(asio::any_io_executor const& executor, std::string zone)
-        : executor_{executor}, timer_{executor}, zone_{std::move(zone)} {}
+    explicit cares_channel(asio::any_io_executor const& executor) : executor_{executor}, timer_{executor} {}
 
     [[nodiscard]] static error why_not_open(int status) noexcept {
         auto const code = static_cast<std::uint64_t>(status == ARES_ENOMEM ? ENOMEM : EIO);
         return {discovery::discovery_error::unavailable, code, "c-ares"};
     }
 
-    [[nodiscard]] PEERKIT_DECL int init(cares_options const& options, detail::name_server const& server, bool over_tcp);
+    [[nodiscard]] PEERKIT_DECL int init(cares_options const& options, std::span<detail::name_server const> servers,
+                                        bool over_tcp);
 #if ARES_VERSION < 0x011800
     static int on_new_socket(ares_socket_t socket, int, void* self) noexcept {
-        return sys::bind_to_interface(socket, static_cast<cares_channel*>(self)->zone_) ? 0 : -1;
+        // If this fails, c-ares finds the link-local server unreachable and still uses the others.
+        static_cast<void>(sys::bind_to_interface(socket, static_cast<cares_channel*>(self)->zone_));
+        return 0;
     }
 #endif
 
@@ -143,7 +140,7 @@ private:
 
     asio::any_io_executor executor_;
     asio::steady_timer timer_;
-    std::string zone_; ///< of the server
+    std::string zone_; ///< of the first IPv6 server; only before c-ares 1.24
     std::vector<std::shared_ptr<watched>> sockets_;
     std::size_t under_way_ = 0;
     bool armed_ = false;

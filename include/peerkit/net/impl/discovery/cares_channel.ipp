@@ -10,12 +10,12 @@ namespace net {
 
 PEERKIT_DECL result<std::shared_ptr<cares_channel>> cares_channel::open(asio::any_io_executor const& executor,
                                                                         cares_options const& options,
-                                                                        detail::name_server const& server,
+                                                                        std::span<detail::name_server const> servers,
                                                                         bool over_tcp) {
     static int const library = ::ares_library_init(ARES_LIB_INIT_ALL);
     if (library != ARES_SUCCESS) return fail(discovery::discovery_error::unavailable, EIO, "c-ares");
-    std::shared_ptr<cares_channel> made{new cares_channel{executor, server.zone}};
-    if (int const failed = made->init(options, server, over_tcp)) return fail(why_not_open(failed));
+    std::shared_ptr<cares_channel> made{new cares_channel{executor}};
+    if (int const failed = made->init(options, servers, over_tcp)) return fail(why_not_open(failed));
     return made;
 }
 
@@ -31,15 +31,18 @@ PEERKIT_DECL void cares_channel::ask(char const* name, wire::dns_type type, done
     arm();
 }
 
-PEERKIT_DECL int cares_channel::init(cares_options const& options, detail::name_server const& server, bool over_tcp) {
+PEERKIT_DECL int cares_channel::init(cares_options const& options, std::span<detail::name_server const> servers,
+                                     bool over_tcp) {
     ares_options given{};
     int mask = ARES_OPT_FLAGS | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES | ARES_OPT_EDNSPSZ | ARES_OPT_SOCK_STATE_CB |
-               ARES_OPT_RESOLVCONF;
-    given.flags = ARES_FLAG_NOSEARCH | ARES_FLAG_NOALIASES | ARES_FLAG_EDNS | ARES_FLAG_NOCHECKRESP |
-                  (over_tcp ? ARES_FLAG_USEVC : ARES_FLAG_IGNTC);
+               ARES_OPT_RESOLVCONF | ARES_OPT_NOROTATE;
+    given.flags =
+        ARES_FLAG_NOSEARCH | ARES_FLAG_NOALIASES | ARES_FLAG_EDNS | (over_tcp ? ARES_FLAG_USEVC : ARES_FLAG_IGNTC);
+    // With nothing to fail over to, report SERVFAIL and REFUSED at once instead of repeating the query.
+    if (servers.size() == 1) given.flags |= ARES_FLAG_NOCHECKRESP;
     given.timeout =
         static_cast<int>(std::clamp<std::chrono::milliseconds::rep>(options.server_timeout.count(), 1, 3'600'000));
-    given.tries = 5;      // doubled each time: 31 times the first timeout
+    given.tries = over_tcp ? 1 : 5;
     given.ednspsz = 1232; // fits every path
     given.sock_state_cb = &on_socket;
     given.sock_state_cb_data = this;
@@ -57,13 +60,22 @@ PEERKIT_DECL int cares_channel::init(cares_options const& options, detail::name_
         channel_ = nullptr;
         return status;
     }
-    std::string where = server.where.to_string();
+    std::string list;
+    for (detail::name_server const& server : servers) {
+        list.append(list.empty() ? "" : ",").append(server.where.to_string());
 #if ARES_VERSION >= 0x011800 // takes the interface behind the port
-    if (!zone_.empty()) where += '%' + zone_;
-#else // knows no interfaces: the socket gets it
+        if (!server.zone.empty()) list += '%' + server.zone;
+#endif
+    }
+#if ARES_VERSION < 0x011800
+    // It knows no interfaces and does not say which server a socket is for, so all IPv6 sockets get the same one.
+    auto const first_v6 = std::find_if(servers.begin(), servers.end(), [](detail::name_server const& server) {
+        return server.where.address.family() == ip_family::v6;
+    });
+    if (first_v6 != servers.end()) zone_ = first_v6->zone;
     if (!zone_.empty()) ::ares_set_socket_configure_callback(channel_, &on_new_socket, this);
 #endif
-    return ::ares_set_servers_ports_csv(channel_, where.c_str());
+    return ::ares_set_servers_ports_csv(channel_, list.c_str());
 }
 
 PEERKIT_DECL void cares_channel::on_socket(void* self, ares_socket_t socket, int read, int write) noexcept {

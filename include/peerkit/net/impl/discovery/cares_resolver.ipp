@@ -3,18 +3,23 @@
 #ifndef PEERKIT_NET_IMPL_DISCOVERY_CARES_RESOLVER_IPP
 #define PEERKIT_NET_IMPL_DISCOVERY_CARES_RESOLVER_IPP
 
+#include <peerkit/core/utf8.hpp>
 #include <peerkit/net/cares_resolver.hpp>
 #include <peerkit/net/detail/discovery/cares_channel.hpp>
-#include <peerkit/net/detail/discovery/cares_group.hpp>
 #include <peerkit/net/detail/io/hosts_file.hpp>
+#include <peerkit/sys/interfaces.hpp>
+
+#include <filesystem>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// The channel and the line before it, shared by all lookups.
-struct cares_resolver::engine : std::enable_shared_from_this<engine> {
+/// The channels and the line before them, shared by all lookups.
+struct cares_resolver::engine {
     /// How long the other family may take once one has answered.
     static constexpr std::chrono::milliseconds second_family{250};
+    /// The status after a truncated reply without records, if TCP fails.
+    static constexpr int needs_tcp = -1;
 
     /// One lookup: its questions, and the gates at which its coroutine waits.
     struct lookup : std::enable_shared_from_this<lookup> {
@@ -41,15 +46,15 @@ struct cares_resolver::engine : std::enable_shared_from_this<engine> {
         /// On a reply, inside of c-ares, to what a question was after so many aliases.
         void take(std::size_t index, unsigned aliases, int status, byte_view reply) noexcept {
             question& one = questions[index];
-            if (gone || status == ARES_ECANCELLED || status == ARES_EDESTRUCTION) return;
+            if (gone || status == ARES_EDESTRUCTION) return;
             if (one.over() || one.asked.aliases != aliases) return; // asked twice
             try {
                 if (status == ARES_ETIMEOUT) return with->submit(this->shared_from_this(), index); // there is time left
                 if (status != ARES_SUCCESS) {
-                    one.failed = why(status);
+                    one.failed = with->why(status);
                 } else if (auto const done = read(reply, one.asked); !done) {
                     bool const none = done.error() == discovery::discovery_error::unresolved;
-                    one.failed = none ? why(ARES_ENODATA) : done.error();
+                    one.failed = none ? with->why(ARES_ENODATA) : done.error();
                 } else if (*done) {
                     one.answered = true;
                 } else {
@@ -121,35 +126,64 @@ struct cares_resolver::engine : std::enable_shared_from_this<engine> {
         options.max_queries = std::max<std::size_t>(options.max_queries, 1);
     }
 
-    /// Before a lookup begins. Servers of the system are read again when they changed and nothing is under way.
+    /// Opens the channels, unless other lookups are using them.
     [[nodiscard]] result<void> ready() {
-        bool const follow = options.servers.empty() && under_way() == 0 && line.empty();
-        if (channel && !follow) return {};
-        auto const now =
-            follow ? stamp_of(options.resolv_conf.empty() ? "/etc/resolv.conf" : options.resolv_conf) : std::nullopt;
-        if (channel && now == read_from) return {};
-        auto opened = cares_group::open(executor, options);
-        if (!opened) return fail(opened.error());
-        channel = std::move(*opened);
-        read_from = now;
+        if (udp) return {};
+        auto servers = detail::parse_name_servers(options.servers, options.port);
+        if (!servers) return fail(servers.error());
+        if (servers->empty()) *servers = detail::name_servers_of(read_resolv_conf(options.resolv_conf), options.port);
+        auto const over_udp = cares_channel::open(executor, options, *servers);
+        if (!over_udp) return fail(over_udp.error());
+        auto const over_tcp = cares_channel::open(executor, options, *servers, true);
+        if (!over_tcp) return fail(over_tcp.error());
+        udp = *over_udp;
+        tcp = *over_tcp;
+        has_several_servers = servers->size() > 1;
         return {};
     }
+    [[nodiscard]] static std::string read_resolv_conf(std::string const& path) {
+        std::string text = path.empty() ? sys::name_servers_of_interfaces() : "";
+        if (!text.empty()) return text;
+        std::ifstream in{std::filesystem::path{as_u8string(path.empty() ? "/etc/resolv.conf" : path)},
+                         std::ios::binary};
+        text.resize(std::size_t{64} << 10U);
+        in.read(text.data(), static_cast<std::streamsize>(text.size()));
+        text.resize(static_cast<std::size_t>(std::max<std::streamsize>(in.gcount(), 0)));
+        return text;
+    }
     void submit(std::shared_ptr<lookup> by, std::size_t index) {
-        if (line.empty() && channel->under_way() < options.max_queries) return ask(std::move(by), index);
+        if (line.empty() && under_way() < options.max_queries) return ask(std::move(by), index);
         auto& place = by->questions[index].place;
         place = line.emplace(line.end(), std::move(by), index);
     }
     void ask(std::shared_ptr<lookup> by, std::size_t index) {
         discovery::dns_asking const& asked = by->questions[index].asked;
-        channel->ask(asked.name.to_string(), asked.type,
-                     [self = this->weak_from_this(), by, index, aliases = asked.aliases](int status, byte_view reply) {
-                         by->take(index, aliases, status, reply);
-                         if (auto const alive = self.lock(); alive && status != ARES_EDESTRUCTION) alive->next();
-                     });
+        std::string const name = asked.name.to_string();
+        auto const then = [by, index, aliases = asked.aliases](int status, byte_view reply) {
+            by->take(index, aliases, status, reply);
+            if (status != ARES_EDESTRUCTION) by->with->next();
+        };
+        // `then` keeps the lookup alive, and the lookup keeps the engine alive.
+        udp->ask(name.c_str(), asked.type, [this, name, type = asked.type, then](int status, byte_view reply) {
+            bool const is_truncated = reply.size() >= wire::dns_header_size &&
+                                      wire::dns_header{0, load_big<std::uint16_t>(reply.data() + 2)}.is_truncated();
+            if (!is_truncated) return then(status, reply);
+            ask_over_tcp(name, type, status == ARES_SUCCESS ? reply : byte_view{}, then);
+        });
+    }
+    /// Falls back on the `truncated` reply if TCP fails. c-ares' own switch to TCP would discard its records.
+    void ask_over_tcp(std::string const& name, wire::dns_type type, byte_view truncated,
+                      cares_channel::done then) const {
+        std::vector<std::byte> part{truncated.begin(), truncated.end()};
+        tcp->ask(name.c_str(), type, [part = std::move(part), then = std::move(then)](int status, byte_view reply) {
+            bool const answered = status == ARES_SUCCESS || status == ARES_ENOTFOUND || status == ARES_ENODATA;
+            if (answered || status == ARES_EDESTRUCTION) return then(status, reply);
+            then(part.empty() ? needs_tcp : int{ARES_SUCCESS}, part);
+        });
     }
     /// Sends the next question that waits.
     void next() noexcept {
-        while (!line.empty() && channel->under_way() < options.max_queries) {
+        while (!line.empty() && under_way() < options.max_queries) {
             auto [by, index] = std::move(line.front());
             line.pop_front();
             by->questions[index].place.reset();
@@ -161,13 +195,16 @@ struct cares_resolver::engine : std::enable_shared_from_this<engine> {
             }
         }
     }
-    /// Called when a lookup has ended. After the last one it closes sockets and timers.
+    /// Called when a lookup has ended. The last one closes the channels, so that the next reads the system's servers
+    /// again and starts with the first. Newer versions of c-ares would otherwise hold old failures against a server.
     void left() {
-        if (--lookups == 0 && channel) channel->cancel();
+        if (--lookups != 0) return;
+        udp.reset();
+        tcp.reset();
     }
-    [[nodiscard]] std::size_t under_way() const noexcept { return channel ? channel->under_way() : 0; }
+    [[nodiscard]] std::size_t under_way() const noexcept { return udp ? udp->under_way() + tcp->under_way() : 0; }
 
-    [[nodiscard]] static error why(int status) noexcept {
+    [[nodiscard]] error why(int status) const noexcept {
         using enum discovery::discovery_error;
         auto const code = static_cast<std::uint64_t>(status);
         switch (status) {
@@ -176,12 +213,14 @@ struct cares_resolver::engine : std::enable_shared_from_this<engine> {
         case ARES_EBADNAME: return {unresolved, code, "name"};
         case ARES_EBADRESP: return {bad_reply, code, "name server's reply"};
         case ARES_ENOMEM: return {unavailable, ENOMEM, "lookup"};
-        case ARES_ECONNREFUSED:
+        case ARES_ECONNREFUSED: // c-ares 1.18 also ends with it when several servers answer SERVFAIL or REFUSED
+            if (has_several_servers)
+                return {server_failed, code, "every name server failed, refused or was unreachable; try each alone"};
             return {server_failed, code, "no name server listens there; check its address and port"};
         case ARES_ESERVFAIL: return {server_failed, code, "SERVFAIL; check the name server's log"};
         case ARES_EREFUSED:
             return {server_failed, code, "REFUSED; ask a name server that serves this machine and domain"};
-        case cares_group::needs_tcp:
+        case needs_tcp:
             return {server_failed, 0, "the response is truncated; allow TCP connections to the name server"};
         default: return {server_failed, code, ::ares_strerror(status)};
         }
@@ -297,8 +336,8 @@ struct cares_resolver::engine : std::enable_shared_from_this<engine> {
     std::shared_ptr<stop_state> closing = std::make_shared<stop_state>();
     std::list<std::pair<std::shared_ptr<lookup>, std::size_t>> line;
     std::size_t lookups = 0;
-    std::optional<discovery::file_stamp> read_from;
-    std::shared_ptr<cares_group> channel;
+    std::shared_ptr<cares_channel> udp, tcp; ///< null between lookups
+    bool has_several_servers = false;
 };
 
 PEERKIT_DECL cares_resolver::cares_resolver(asio::any_io_executor executor, cares_options options)

@@ -33,7 +33,7 @@ using peerkit::byte_view;
 using peerkit::discovery::discovery_error;
 using peerkit::net::cares_channel;
 using peerkit::net::cares_options;
-using peerkit::net::detail::name_server;
+using peerkit::net::detail::parse_name_servers;
 using peerkit::wire::dns_type;
 using peerkit_test::dns_query;
 using peerkit_test::dns_replies;
@@ -44,6 +44,7 @@ namespace {
 
 dns_replies answer(dns_query const& query) {
     if (query.label() == "silent") return {};
+    if (query.label() == "long" && query.times == 1) std::this_thread::sleep_for(1500ms);
     if (query.label() == "none") return {dns_reply{query, 3}.bytes()};
     return {dns_reply{query}.address(query.name.to_string(), "192.0.2.1").bytes()};
 }
@@ -52,7 +53,7 @@ struct world {
     dns_server server{answer};
     asio::io_context loop;
     std::shared_ptr<cares_channel> channel =
-        cares_channel::open(loop.get_executor(), {}, name_server::parse(server.at()).value()).value();
+        cares_channel::open(loop.get_executor(), {}, parse_name_servers(server.at()).value()).value();
     std::vector<int> statuses;
 
     void ask(char const* name) {
@@ -95,21 +96,6 @@ TEST_CASE("an answer may lead to the next question") {
     CHECK(asked == 5);
 }
 
-TEST_CASE("cancelled, all that is under way is answered at once, and the channel goes on") {
-    world w;
-    w.ask("silent.test");
-    w.ask("silent.test");
-    w.loop.run_for(10ms);
-    CHECK(w.statuses.empty());
-    w.channel->cancel();
-    CHECK(w.statuses == std::vector<int>{ARES_ECANCELLED, ARES_ECANCELLED});
-    CHECK(w.channel->under_way() == 0);
-    CHECK(runs_out(w.loop));
-    w.ask("ok.test");
-    CHECK(runs_out(w.loop));
-    CHECK(w.statuses.back() == ARES_SUCCESS);
-}
-
 TEST_CASE("a channel that goes answers what is under way, and its loop has nothing left to do") {
     world w;
     w.ask("silent.test");
@@ -117,6 +103,16 @@ TEST_CASE("a channel that goes answers what is under way, and its loop has nothi
     w.channel.reset();
     CHECK(w.statuses == std::vector<int>{ARES_EDESTRUCTION});
     CHECK(runs_out(w.loop));
+}
+
+// c-ares 1.32 and later wait for five times the usual latency, at least 250 ms (src/lib/ares_metrics.c).
+TEST_CASE("a server that usually is quick has the time it needs for a name that takes long") {
+    world w;
+    for (int i = 0; i < 4; ++i) w.ask("quick.test");
+    CHECK(runs_out(w.loop));
+    w.ask("long.test");
+    CHECK(runs_out(w.loop));
+    CHECK(w.statuses == std::vector<int>(5, ARES_SUCCESS));
 }
 
 #if defined(__linux__)
@@ -172,11 +168,13 @@ TEST_CASE("a name server at a link-local address is reached through its interfac
         bool loop_ended = false;
         with_link_local_server([&](std::uint16_t port) {
             asio::io_context loop;
-            name_server const server = name_server::parse("[fe80::1%lo]:" + std::to_string(port)).value();
-            auto const channel = cares_channel::open(loop.get_executor(), {}, server);
+            dns_server const failing{[](dns_query const& query) { return dns_replies{dns_reply{query, 2}.bytes()}; }};
+            auto const servers = parse_name_servers(failing.at() + ",[fe80::1%lo]:" + std::to_string(port)).value();
+            auto const channel = cares_channel::open(loop.get_executor(), {}, servers);
             REQUIRE(channel);
             (*channel)->ask("ok.test", dns_type::a, [&status](int ended, byte_view) { status = ended; });
             loop_ended = runs_out(loop);
+            REQUIRE(failing.queries() == 1);
         });
         REQUIRE(loop_ended);
         REQUIRE(status == ARES_SUCCESS);
