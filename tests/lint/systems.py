@@ -11,7 +11,7 @@ import tree
 
 # Released programs pass it the `stat` of POSIX. It is below sys, which uses it.
 EXEMPT = {"peerkit/core/file_access.hpp", "peerkit/core/impl/file_access.ipp"}
-LIBRARIES = r"peerkit/|asio/|openssl/|sodium|simdjson\.h|ares\.h|lz4\.h|sqlite3\.h|immintrin\.h"
+LIBRARIES = r"peerkit/|asio/|openssl/|sodium|simdjson\.h|ares\.h|lz4\.h|sqlite3\.h"
 
 RULES = {
     "header": "headers of the system, and those of Asio for one system, are included only in sys/",

@@ -20,20 +20,13 @@ namespace detail {
 
 inline constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/// For each place in a group of four: what a character adds to the 24 bits; bit 31 says that it is no digit.
-using base64_places = std::array<std::array<std::uint32_t, 256>, 4>;
-[[nodiscard]] constexpr base64_places make_base64_places() noexcept {
-    base64_places made{};
-    for (std::size_t place = 0; place < 4; ++place) {
-        for (std::uint32_t& each : made[place]) each = 0x80000000U;
-        for (std::size_t digit = 0; digit < 64; ++digit) {
-            made[place][static_cast<unsigned char>(base64_digits[digit])] = static_cast<std::uint32_t>(digit)
-                                                                            << (18U - 6U * place);
-        }
-    }
-    return made;
-}
-inline constexpr base64_places base64_table = make_base64_places();
+/// The value of each character, or 64 if it is not a digit.
+inline constexpr auto base64_values = [] {
+    std::array<std::uint8_t, 256> values{};
+    values.fill(64);
+    for (std::uint8_t i = 0; i < 64; ++i) values[static_cast<unsigned char>(base64_digits[i])] = i;
+    return values;
+}();
 
 } // namespace detail
 
@@ -77,36 +70,23 @@ inline void append_base64(byte_view bytes, std::string& to) {
 /// with the needed size if `out` is too small. After an error, the content of `out` is unspecified.
 [[nodiscard]] inline result<std::size_t> from_base64(std::string_view text, byte_span out) noexcept {
     if (text.size() % 4 != 0) return fail(core_error::bad_base64, text.size(), "length");
-    if (text.empty()) return 0;
     std::size_t const padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
     std::size_t const size = text.size() / 4 * 3 - padding;
     if (out.size() < size) return fail(core_error::too_long, size, "base64");
 
-    auto const bits = [text](std::size_t place, std::size_t i) {
-        return detail::base64_table[place][static_cast<unsigned char>(text[i])];
-    };
-    auto const wrong = [&](std::size_t first, std::size_t last) {
-        while (first < last && bits(0, first) < 0x80000000U) ++first;
-        return fail(core_error::bad_base64, first, "digit");
-    };
+    std::size_t const digits = text.size() - padding;
     std::byte* to = out.data();
-    std::size_t const whole = text.size() - (padding != 0 ? 4 : 0);
-    for (std::size_t i = 0; i < whole; i += 4) {
-        std::uint32_t const group = bits(0, i) | bits(1, i + 1) | bits(2, i + 2) | bits(3, i + 3);
-        if (group >= 0x80000000U) return wrong(i, i + 4);
-        to[0] = static_cast<std::byte>(group >> 16U);
-        to[1] = static_cast<std::byte>(group >> 8U & 0xffU);
-        to[2] = static_cast<std::byte>(group & 0xffU);
-        to += 3;
+    unsigned bits = 0, pending = 0; // the lowest `pending` bits have not been written yet
+    for (std::size_t i = 0; i < digits; ++i) {
+        unsigned const value = detail::base64_values[static_cast<unsigned char>(text[i])];
+        if (value == 64) return fail(core_error::bad_base64, i, "digit");
+        bits = (bits & 0xffU) << 6U | value;
+        pending += 6;
+        if (pending < 8) continue;
+        pending -= 8;
+        *to++ = static_cast<std::byte>(bits >> pending & 0xffU);
     }
-    if (padding == 0) return size;
-    std::uint32_t const last = bits(0, whole) | bits(1, whole + 1) | (padding == 1 ? bits(2, whole + 2) : 0U);
-    if (last >= 0x80000000U) return wrong(whole, text.size() - padding);
-    if ((last & (padding == 1 ? 0xffU : 0xffffU)) != 0) {
-        return fail(core_error::bad_base64, text.size() - padding - 1, "unused bits");
-    }
-    to[0] = static_cast<std::byte>(last >> 16U);
-    if (padding == 1) to[1] = static_cast<std::byte>(last >> 8U & 0xffU);
+    if ((bits & ((1U << pending) - 1)) != 0) return fail(core_error::bad_base64, digits - 1, "unused bits");
     return size;
 }
 /// Decodes `text` and returns the bytes. The errors are the same.

@@ -5,6 +5,8 @@
 
 #include <peerkit/crypto/network_key.hpp>
 
+#include <algorithm>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace crypto {
 
@@ -46,8 +48,8 @@ PEERKIT_DECL result<network_key> network_key::parse(std::string_view text) noexc
     }
     if (text.size() != 2 * size) return fail(crypto_error::bad_key_length, text.size(), "network key");
     secret_bytes<size> bytes;
-    if (auto const ok = from_hex(text, bytes.span()); !ok) {
-        return fail(crypto_error::bad_key_text, ok.error().position(), "network key");
+    if (sodium_hex2bin(bytes.data(), size, text.data(), text.size(), nullptr, nullptr, nullptr) != 0) {
+        return fail(crypto_error::bad_key_text, text.find_first_not_of("0123456789abcdefABCDEF"), "network key");
     }
     return from_bytes(bytes.view());
 }
@@ -67,12 +69,9 @@ PEERKIT_DECL network_key::subkey network_key::for_suite(std::uint8_t suite) cons
 }
 
 PEERKIT_DECL void network_key::to_hex(std::span<char, 2 * size> out) const noexcept {
-    constexpr std::string_view digits = "0123456789abcdef";
-    for (std::size_t i = 0; i < size; ++i) {
-        auto const b = std::to_integer<unsigned>(bytes_.view()[i]);
-        out[2 * i] = digits[b >> 4U];
-        out[2 * i + 1] = digits[b & 15U];
-    }
+    secret_bytes<2 * size + 1> text; // libsodium appends a null character
+    char const* const digits = sodium_bin2hex(reinterpret_cast<char*>(text.data()), 2 * size + 1, bytes_.data(), size);
+    std::copy_n(digits, out.size(), out.begin());
 }
 
 } // namespace crypto

@@ -11,7 +11,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/json_values.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/registry/detail/text_blocks.hpp>
 #include <peerkit/registry/error.hpp>
 #include <peerkit/registry/node_row.hpp>
 #include <peerkit/registry/payload.hpp>
@@ -149,7 +148,7 @@ private:
     static simdjson_inline reading read_hex(value& v, byte_span into) noexcept {
         std::string_view text;
         reading const state = discovery::read_raw_json(v, text);
-        return state != reading::got ? state : from_hex_blocks(text, into) ? state : reading::wrong;
+        return state != reading::got ? state : from_hex(text, into) ? state : reading::wrong;
     }
 
     static reading read_hex(value& v, std::uint64_t& into) noexcept {
@@ -166,7 +165,7 @@ private:
         if (state != reading::got) return state;
         if (text.size() > base64_size(limits::described)) return reading::wrong;
         byte_span const room = byte_span{bytes_}.subspan(bytes_used_);
-        auto const size = from_base64_blocks(text, room);
+        auto const size = from_base64(text, room);
         if (!size || *size > limits::described) return reading::wrong;
         into = room.first(*size);
         bytes_used_ += *size;
