@@ -75,8 +75,6 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
         return 0;
     }
     check(status, filter);
-    // Peers that were left out unread may be broken, or indented so that they hide others.
-    if (status.dropped_for(discovery::peer_drop::name) != 0) return 0;
     // The same bytes without the copy, in memory of exactly their size and the padding, give the same.
     std::vector<char> padded(document.size() + simdjson::SIMDJSON_PADDING);
     std::memcpy(padded.data(), document.data(), document.size());

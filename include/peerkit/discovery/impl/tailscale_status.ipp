@@ -14,29 +14,18 @@ PEERKIT_DECL result<void> tailscale_status_parser::parse(std::string_view docume
     out.clear();
     if (document.size() > filter.max_document) return fail(discovery_error::too_large, document.size(), "document");
     copy_.reserve(document.size() + simdjson::SIMDJSON_PADDING);
-    auto const padded = [this] { return simdjson::padded_string_view{copy_.data(), copy_.size(), copy_.capacity()}; };
-    tailscale_excerpt::gap const lacks = excerpt_.make(document, filter.names, copy_);
-    auto const done = read(padded(), lacks, filter, out);
-    if (lacks.peers == 0 || (done && !out.first_malformed)) return done;
-    copy_.assign(document); // errors name offsets in the whole document
-    return read(padded(), {}, filter, out);
+    copy_.assign(document);
+    return parse_padded(simdjson::padded_string_view{copy_.data(), copy_.size(), copy_.capacity()}, filter, out);
 }
 
 PEERKIT_DECL result<void> tailscale_status_parser::parse_padded(simdjson::padded_string_view document,
                                                                 tailscale_filter const& filter, tailscale_status& out) {
-    return read(document, {}, filter, out);
-}
-
-PEERKIT_DECL result<void> tailscale_status_parser::read(simdjson::padded_string_view document,
-                                                        tailscale_excerpt::gap lacks, tailscale_filter const& filter,
-                                                        tailscale_status& out) {
     out.clear();
     if (document.size() > filter.max_document) return fail(discovery_error::too_large, document.size(), "document");
     std::string_view const text{document.data(), document.size()};
     if (looks_like_utf16(text)) return fail(discovery_error::utf16_document);
     std::size_t const mark = byte_order_mark(text);
     text_ = text.substr(mark);
-    lacks_ = lacks;
     filter_ = &filter;
     has_several_tags_ = filter.required_tag.find(',') != std::string::npos;
     out_ = &out;
@@ -190,7 +179,6 @@ PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_self
 
 PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_peers(value& v) {
     selection_.start(*filter_, *out_);
-    if (offset(v.raw_json_token().data()) == lacks_.list) selection_.pass_over(lacks_.peers);
     object peers;
     if (reading const state = read_json(v, peers); state != reading::got) return state;
     for (auto item : peers) {
