@@ -5,7 +5,6 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -90,12 +89,6 @@ public:
     /// Returns the sealing policy, for example to change network keys. Streams that were authenticated with a removed
     /// key carry nothing further, and are closed by the next `on_tick` at the latest.
     [[nodiscard]] sealing& seal() noexcept { return sealing_; }
-
-    /// See `engine_core::expect`.
-    void expect(unsigned step, byte_view datagram, ip_endpoint const& from) const noexcept {
-        if (step == 0) prefetch(&rng_);
-        engine_core::expect(step, datagram, from);
-    }
 
 private:
     static constexpr bool has_pair_keys = crypto::PairSealing<sealing>;

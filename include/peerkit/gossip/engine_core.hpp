@@ -114,11 +114,6 @@ public:
     /// Returns when to call `on_tick`. Any other call can change it.
     [[nodiscard]] PEERKIT_DECL time_point next_deadline() const noexcept;
 
-    /// Prefetches the memory that the next input needs. This is only an optimisation, for threads that run many nodes.
-    /// Call it for each step from 0 to `steps_ahead - 1`, a few hundred nanoseconds apart, before `on_datagram`, or
-    /// with no bytes before `on_tick`.
-    PEERKIT_DECL void expect(unsigned step, byte_view datagram, ip_endpoint const& from) const noexcept;
-    static constexpr unsigned steps_ahead = 4;
     /// Prefetches for a batch of received datagrams. Call it before each `on_datagram` with the datagram that follows,
     /// or with no bytes if none does. Passing the one `after_that` too hides more latency.
     [[gnu::flatten]] PEERKIT_DECL void expect_following(byte_view datagram, byte_view after_that = {}) noexcept;
@@ -447,8 +442,6 @@ private:
     };
     /// Finds a sender's row and prefetches its data.
     [[nodiscard]] PEERKIT_DECL sender_at expect_sender(short_id key) const noexcept;
-    /// Prefetches the per-member data that is stored outside the table.
-    PEERKIT_DECL void expect_columns(slot at) const noexcept;
 
     [[nodiscard]] bool has_pending_updates() const noexcept {
         return !updates_.empty() || entries_.store().queued() != 0;

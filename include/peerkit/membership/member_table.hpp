@@ -207,33 +207,21 @@ public:
     }
 
     /// Loads what a following `find` reads into the cache of the processor. Only makes it faster.
-    /// @{
-    void expect() const noexcept { prefetch(this, &digest_); }
     void expect(short_id key) const noexcept {
-        expect_blocks();
+        prefetch(blocks_.begin());
         prefetch(&index_[home(hash_of(key))]);
     }
-    void expect_blocks() const noexcept { prefetch(blocks_.begin()); }
-    /// @}
-    /// Loads the row of a member into the cache of the processor. The first function returns its slot, or `no_slot`; in
-    /// rare cases it is that of another member.
-    /// @{
+    /// Loads the row of a member into the cache of the processor. Returns its slot, or `no_slot`; in rare cases it is
+    /// that of another member.
     [[nodiscard]] slot expect_row(short_id key) const noexcept {
         std::uint64_t const hash = hash_of(key);
         for (std::size_t i = home(hash);; i = (i + 1) & mask()) {
             std::uint32_t const place = index_[i];
             if (place == no_slot) return no_slot;
             if ((place & ~slot_mask) != tag_of(hash)) continue;
-            expect_row(place & slot_mask);
+            prefetch(&(*this)[place & slot_mask]);
             return place & slot_mask;
         }
-    }
-    void expect_row(slot at) const noexcept { prefetch(&(*this)[at]); }
-    /// @}
-    /// Loads the beginning of a member's record into the cache of the processor.
-    void expect_record(slot at) const noexcept {
-        member const& row = (*this)[at];
-        if (row.size != 0) prefetch(row.bytes, row.bytes + std::min<std::size_t>(row.size, 128));
     }
 
     /// Adds a member that is not in the table yet, and returns its slot. Returns `no_slot` if the table is full.

@@ -4,7 +4,6 @@
 #define PEERKIT_NODE_DISCOVERY_SCHEDULE_HPP
 
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
@@ -94,8 +93,6 @@ public:
     explicit discovery_clock(discovery_schedule const& numbers) noexcept
         : retry_{numbers.retry_first}, numbers_{numbers} {}
 
-    /// Loads the memory that `next` needs into the processor's caches.
-    void expect() const noexcept { prefetch(this, &numbers_); }
     /// Returns when the next run is due; `never` during a run.
     [[nodiscard]] time_point next() const noexcept { return running_ ? never : next_; }
     /// Returns true during a run.

@@ -6,7 +6,6 @@
 #include <peerkit/core/address_class.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
@@ -391,9 +390,6 @@ public:
     PEERKIT_DECL virtual ~node_core();
 
 protected:
-    /// Prefetches the members that every input touches; see `node_logic::expect`.
-    PEERKIT_DECL void expect_core() const noexcept;
-
     /// Returns `options::may_dial` in the form that the engine needs.
     [[nodiscard]] PEERKIT_DECL membership::contact_rule member_rule() const;
 

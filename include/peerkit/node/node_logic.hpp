@@ -80,13 +80,6 @@ public:
     /// Returns the sealing policy, for example to change network keys.
     [[nodiscard]] sealing& keys() noexcept { return engine_.seal(); }
 
-    /// Loads memory that the next input needs into the processor's caches. See `gossip::engine_core::expect`.
-    void expect(unsigned step, byte_view datagram, ip_endpoint const& from) const noexcept {
-        if (step == 0) expect_core();
-        engine_.expect(step, datagram, from);
-    }
-    static constexpr unsigned steps_ahead = engine_type::steps_ahead;
-
 private:
     engine_type engine_;
 };

@@ -6,7 +6,6 @@
 #include <peerkit/core/address_class.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/limits.hpp>
@@ -178,12 +177,6 @@ public:
     [[nodiscard]] auto begin() const noexcept { return residents_.begin(); }
     [[nodiscard]] auto end() const noexcept { return residents_.end(); }
     /// @}
-
-    /// Loads the memory ahead that the next call of node `i` needs.
-    void expect(node_index i) const noexcept {
-        resident<Node> const& r = (*this)[i];
-        prefetch(&r, &r.window);
-    }
 
     /// Returns the node with that id; `nobody` if there never was one.
     [[nodiscard]] node_index index_of(node_id const& id) const noexcept {

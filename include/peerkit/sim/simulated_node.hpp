@@ -114,14 +114,6 @@ concept NodeRemembersPeers = requires(N& n, time_point now, std::int64_t clock_m
     { n.recollect(now, clock_ms) } -> std::convertible_to<std::vector<node::remembered_peer> const&>;
 };
 
-/// Optional: `n.expect(step, datagram, from)` loads memory ahead. It is called for each `step` below `N::steps_ahead`
-/// before a datagram is handled, or with empty bytes before a tick. It must change nothing.
-template <typename N>
-concept NodeLoadsAhead = requires(N const& n, unsigned step, byte_view datagram, ip_endpoint const& from) {
-    n.expect(step, datagram, from);
-    { N::steps_ahead } -> std::convertible_to<unsigned>;
-};
-
 /// Optional: the node is a whole process, as in a `cluster`. It runs its own discovery, may start with a new identity,
 /// and decides for itself when it leaves and when it exits.
 template <typename N>

@@ -466,14 +466,6 @@ private:
         ip_endpoint where{}; ///< to which it was sent
     };
 
-    /// A node whose memory is loaded ahead, one step with every event.
-    struct expected {
-        node_index node;
-        std::uint32_t slot; ///< of the parcel; `no_parcel`: its timer
-        unsigned step;
-    };
-    static constexpr std::uint32_t no_parcel = ~std::uint32_t{0};
-
     // impl/world_lives.hpp
     node_index spawn(std::string name, node_index copy_of, node_index address_of);
     void bring_up(node_index i, std::uint64_t incarnation);
@@ -560,8 +552,6 @@ private:
     }
     std::uint32_t carry_out(node_index i);
     void arm(node_index i);
-    void expect(node_index i, std::uint32_t slot);
-    void look_ahead();
     void tick(node_index i);
     void persist(node_index i, byte_view bytes);
     void take_event(node_index i, gossip::event const& e);
@@ -664,8 +654,6 @@ private:
     std::size_t running_ = 0;
     std::vector<parcel> parcels_;
     std::vector<std::uint32_t> free_parcels_;
-    std::vector<expected> expected_;
-    time_point foreseen_{}; ///< timers due until then are expected
     std::vector<std::function<void()>> scripts_;
     std::vector<std::uint32_t> free_scripts_;
     std::vector<ip_endpoint> seed_list_{population<Node>::endpoint_of(0)};

@@ -36,11 +36,3 @@ TEST_CASE("a node goes on working after it was moved") {
     moved.leave(s.now(), out);
     CHECK_FALSE(moved.running());
 }
-
-TEST_CASE("loading memory ahead changes nothing") {
-    basic_stage<logic> s{logic::options{}, gossip::allow_list{{}}};
-    REQUIRE(s.start());
-    auto const before = s.digest();
-    for (unsigned step = 0; step < logic::steps_ahead; ++step) (*s).expect(step, {}, {});
-    CHECK(s.digest() == before);
-}

@@ -5,7 +5,6 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/crypto/detail/siphash.hpp>
 #include <peerkit/detail/config.hpp>
@@ -81,8 +80,6 @@ public:
     }
     /// @}
     [[nodiscard]] std::uint64_t hash_key() const noexcept { return hash_key_; }
-    /// Loads ahead of `take`.
-    void expect(ip_address const& source) const noexcept { prefetch(&cells_[place_of(source.bytes())]); }
 
 private:
     struct cell {

@@ -412,39 +412,6 @@ PEERKIT_DECL void engine_core::reply_to_digest(reply& answer, origin const& from
 
 // ---- Prefetching ---------------------------------------------------------------------------------------------------
 
-PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endpoint const& from) const noexcept {
-    bool const tick = datagram.size() < wire::envelope::head;
-    if (step == 0) { // the engine itself, which must not be read yet
-        prefetch(&key_, &table_);
-        table_.expect();
-        prefetch(&suspicions_);
-        updates_.prefetch();
-        entries_.prefetch();
-        broadcasts_.prefetch_deadlines();
-        prefetch(&counters_);
-        prober_.expect();
-        accusations_.expect();
-        prefetch(&source_limits_);
-        return;
-    }
-    slot at = no_slot;
-    if (tick) {
-        at = ring_.last_successor();
-        if (step == 1 || at == no_slot) return table_.expect_blocks();
-        if (step == 2) return table_.expect_row(at);
-    } else {
-        short_id const sender = wire::envelope::sender_of(datagram);
-        if (step == 1) {
-            source_limits_.expect(from.address);
-            return table_.expect(sender);
-        }
-        at = table_.expect_row(sender);
-    }
-    if (step == 2 || at == no_slot) return;
-    if (tick) table_.expect_record(at);
-    expect_columns(at);
-}
-
 PEERKIT_DECL void engine_core::expect_following(byte_view datagram, byte_view after_that) noexcept {
     senders_[0] = senders_[1];
     if (after_that.size() >= wire::envelope::head) table_.expect(wire::envelope::sender_of(after_that));
@@ -453,14 +420,10 @@ PEERKIT_DECL void engine_core::expect_following(byte_view datagram, byte_view af
 
 PEERKIT_DECL engine_core::sender_at engine_core::expect_sender(short_id key) const noexcept {
     slot const at = table_.expect_row(key);
-    expect_columns(at);
-    return {key, at};
-}
-
-PEERKIT_DECL void engine_core::expect_columns(slot at) const noexcept {
     transport_.keys().expect(at);
     contacts_.expect(at);
     source_cache_.expect(at);
+    return {key, at};
 }
 
 } // namespace gossip

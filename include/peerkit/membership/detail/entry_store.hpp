@@ -130,8 +130,6 @@ public:
 
     // News: what is still sent to others, least often sent first.
     [[nodiscard]] std::size_t queued() const noexcept { return news_.size(); }
-    /// Loads ahead of that.
-    void expect() const noexcept { news_.expect(); }
     /// Something was never sent.
     [[nodiscard]] bool has_fresh() const noexcept { return news_.has_fresh(); }
     void push(id at) noexcept { news_.push(rows_, at); }

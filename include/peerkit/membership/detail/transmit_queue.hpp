@@ -3,7 +3,6 @@
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_TRANSMIT_QUEUE_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_TRANSMIT_QUEUE_HPP
 
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <algorithm>
@@ -39,8 +38,6 @@ public:
     [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
     /// Whether any update has not been sent at all yet.
     [[nodiscard]] bool has_fresh() const noexcept { return heads_[0] != none; }
-    /// Prefetches the queue's size.
-    void expect() const noexcept { prefetch(&size_); }
 
     /// Queues a row, or resets its transmission count if it is already queued.
     template <typename Rows>

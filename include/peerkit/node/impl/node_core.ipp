@@ -755,12 +755,6 @@ PEERKIT_DECL void node_core::after_input(std::size_t first_event, time_point now
     out.run_discovery();
 }
 
-PEERKIT_DECL void node_core::expect_core() const noexcept {
-    discovery_clock_.expect();
-    prefetch(&decider_);
-    prefetch(&startup_, &failures_);
-}
-
 } // namespace node
 PEERKIT_END_NAMESPACE
 

@@ -131,12 +131,6 @@ public:
     [[nodiscard]] std::uint32_t next() const noexcept { return heap_.front().index; }
     [[nodiscard]] time_point at(std::uint32_t index) const noexcept { return heap_[place_[index]].when; }
 
-    /// Calls `f(number)` for every timer due after `since` and not after `until`, in no particular order.
-    template <typename F>
-    void for_each_due(time_point since, time_point until, F&& f) const {
-        if (next_time() <= until && !heap_.empty()) visit(0, since, until, f);
-    }
-
     /// Adds a timer, not armed, and returns its number.
     std::uint32_t add() {
         auto const index = static_cast<std::uint32_t>(heap_.size());
@@ -160,14 +154,6 @@ private:
             return when < other.when || (when == other.when && index < other.index);
         }
     };
-
-    template <typename F>
-    void visit(std::size_t at, time_point since, time_point until, F& f) const {
-        if (heap_[at].when > since) f(heap_[at].index);
-        std::size_t const first = at * detail::heap_children + 1;
-        for (std::size_t child = first; child < first + detail::heap_children && child < heap_.size(); ++child)
-            if (heap_[child].when <= until) visit(child, since, until, f); // else so are all below it
-    }
 
     std::vector<entry> heap_;
     std::vector<std::uint32_t> place_; ///< where in the heap each timer is

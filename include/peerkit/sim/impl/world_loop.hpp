@@ -22,46 +22,12 @@ bool world<Node>::step(duration limit) {
     audit_.set_time(now_);
     // Hidden nodes are never quiet: they keep their routers open.
     if (now_ >= audit_.quiet_until()) audit_.check_quiet(net_, intruder_.active() || !routers_.empty(), running_);
-    look_ahead();
     if (event <= timer) {
         happen(queue_.pop());
     } else {
         tick(timers_.next());
     }
     return true;
-}
-
-/// A datagram is on its way to a node, or its timer is about to fire: its memory is wanted in a few events.
-template <SimulatedNode Node>
-void world<Node>::expect(node_index i, std::uint32_t slot) {
-    if constexpr (NodeLoadsAhead<Node>) {
-        Node const* const node = residents_.running(i);
-        if (node == nullptr) return;
-        residents_.expect(i);
-        node->expect(0, {}, {});
-        expected_.push_back({i, slot, 1});
-    }
-}
-
-template <SimulatedNode Node>
-void world<Node>::look_ahead() {
-    if constexpr (NodeLoadsAhead<Node>) {
-        time_point const until = now_ + std::chrono::milliseconds{1};
-        timers_.for_each_due(std::exchange(foreseen_, until), until, [&](node_index i) { expect(i, no_parcel); });
-        std::size_t left = 0;
-        for (expected& e : expected_) {
-            Node const* const node = residents_.running(e.node);
-            if (node == nullptr) continue;
-            if (e.slot == no_parcel) {
-                node->expect(e.step, {}, {});
-            } else {
-                parcel const& p = parcels_[e.slot];
-                node->expect(e.step, {pool_.data(p.bytes), p.size}, p.source);
-            }
-            if (++e.step < Node::steps_ahead) expected_[left++] = e;
-        }
-        expected_.resize(left);
-    }
 }
 
 template <SimulatedNode Node>

@@ -96,7 +96,6 @@ void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_
             ++stats_.corrupted;
         }
         schedule(departure + fate.delay[copy], {occurrence_kind::datagram, slot, 0});
-        expect(to, slot);
     }
 }
 

@@ -75,25 +75,6 @@ TEST_CASE("the next timer is the earliest, and of equal ones that with the lowes
     }
 }
 
-TEST_CASE("the timers due in a span of time are found, each once") {
-    sim::timer_queue q;
-    seeded_rng rng{3};
-    for (int i = 0; i < 200; ++i) {
-        auto const due = static_cast<duration::rep>(uniform(rng, std::uint64_t{100}));
-        q.set(q.add(), due < 10 ? never : time_point{duration{due}});
-    }
-    for (duration::rep since = 0; since < 100; since += 7) {
-        time_point const first{duration{since}}, last{duration{since + 7}};
-        std::vector<std::uint32_t> found, wanted;
-        q.for_each_due(first, last, [&](std::uint32_t i) { found.push_back(i); });
-        for (std::uint32_t i = 0; i < q.size(); ++i) {
-            if (q.at(i) > first && q.at(i) <= last) wanted.push_back(i);
-        }
-        std::sort(found.begin(), found.end());
-        CHECK(found == wanted);
-    }
-}
-
 TEST_CASE("a clock without drift is the world's, from another zero") {
     sim::node_clock const c{100s};
     CHECK(c.to_node(time_point{5s}) == time_point{105s});

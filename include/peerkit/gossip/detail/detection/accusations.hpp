@@ -4,7 +4,6 @@
 #define PEERKIT_GOSSIP_DETAIL_DETECTION_ACCUSATIONS_HPP
 
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -71,8 +70,6 @@ public:
     PEERKIT_DECL void clear() noexcept;
     /// Drops the accusations against, or confirmed by, a member that is no longer admitted.
     void forget(short_id key) noexcept { pending_.forget(key); }
-    /// Prefetches the fields that most calls read.
-    void expect() const noexcept { prefetch(&next_); }
 
 private:
     /// The number of witnesses that reduces the suspicion timeout to its minimum.

@@ -4,7 +4,6 @@
 #define PEERKIT_GOSSIP_DETAIL_DETECTION_PROBE_HPP
 
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -39,9 +38,6 @@ class probe {
 public:
     /// Most helpers a probe asks: two waves.
     static constexpr std::size_t max_helpers = 16;
-
-    /// Loads ahead all but the addresses and helpers.
-    void expect() const noexcept { prefetch(this, &where_); }
 
     [[nodiscard]] bool active() const noexcept { return active_; }
     [[nodiscard]] membership::slot subject() const noexcept { return subject_; }

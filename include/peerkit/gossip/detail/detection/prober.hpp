@@ -5,7 +5,6 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -99,8 +98,6 @@ public:
     [[nodiscard]] PEERKIT_DECL probe* find(std::uint64_t nonce) noexcept;
     /// Drops the probes of, and for, a member that is no longer admitted.
     void forget(short_id key) noexcept { in_flight_.forget(key); }
-    /// Prefetches the fields that most calls read.
-    void expect() const noexcept { prefetch(&next_period_, &icmp_holdoffs_); }
     /// @}
 
     /// @name Probing on behalf of other members (probe_requests.ipp)

@@ -72,8 +72,6 @@ public:
     /// The member alive that comes after this node; `no_slot` if there is none.
     [[nodiscard]] PEERKIT_DECL membership::slot successor(membership::member_table const& table,
                                                           short_id self) noexcept;
-    /// Who that was when it was last looked for; may be gone.
-    [[nodiscard]] membership::slot last_successor() const noexcept { return next_[epoch_.order() % orders].at; }
     /// The member alive that comes after `from`, a distance from this node, and before this node; `no_slot` if none.
     [[nodiscard]] PEERKIT_DECL membership::slot after(membership::member_table const& table, short_id self,
                                                       std::uint64_t from) const noexcept;

@@ -69,7 +69,6 @@ public:
     [[nodiscard]] PEERKIT_DECL static std::uint32_t record_mark(const_context node, slot at,
                                                                 std::uint64_t salt) noexcept;
 
-    void prefetch() const noexcept { store_.expect(); }
     /// Returns 0, an `entry_store` code (71 to 75), or 76 if a checksum in the member table is out of date.
     [[nodiscard]] PEERKIT_DECL int check_invariants(const_context node) const noexcept;
 

@@ -71,7 +71,6 @@ public:
     PEERKIT_DECL void on_unreachable(short_id key);
     [[nodiscard]] std::size_t leave_acks() const noexcept { return farewell_.confirmed(); }
 
-    void prefetch() const noexcept { queue_.expect(); }
     /// Returns 0, or a `transmit_queue` code (21 to 23).
     [[nodiscard]] PEERKIT_DECL int check_invariants(const_context node) const noexcept;
 

@@ -5,7 +5,6 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -105,7 +104,6 @@ public:
     PEERKIT_DECL void forget(short_id key) noexcept;
     /// Keeps a process pause from ageing the broadcasts that no other member has yet.
     void postpone(duration pause) noexcept { store_.postpone(pause); }
-    void prefetch_deadlines() const noexcept { prefetch(&next_send_, &next_offer_ + 1); }
     /// 0, or the code of `message_windows` (61, 62) or `message_store` (63 to 65).
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
