@@ -5,12 +5,13 @@
 #   cmake -DCHECK=ON -P cmake/embed_page.cmake    fails if the header differs from what it would write
 cmake_minimum_required(VERSION 3.24)
 
-set(folder "${CMAKE_CURRENT_LIST_DIR}/../include/peerkit/net/impl/api")
+set(sources "${CMAKE_CURRENT_LIST_DIR}/dashboard")
+set(folder "${CMAKE_CURRENT_LIST_DIR}/../include/peerkit/http_api/detail")
 set(longest_piece 16000) # Microsoft's compiler takes no literal of more than 16,380 bytes
 
-file(READ "${folder}/page/index.html" page)
-file(READ "${folder}/page/page.css" style)
-file(READ "${folder}/page/page.js" script)
+file(READ "${sources}/index.html" page)
+file(READ "${sources}/page.css" style)
+file(READ "${sources}/page.js" script)
 string(REPLACE [[<link rel="stylesheet" href="page.css">]] "<style>\n${style}</style>" page "${page}")
 string(REPLACE [[<script src="page.js"></script>]] "<script>\n${script}</script>" page "${page}")
 
@@ -30,9 +31,9 @@ while(NOT page STREQUAL "")
 endwhile()
 
 set(header "// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Made by cmake/embed_page.cmake from the files in page/. Edit those, and run the script.
-#ifndef PEERKIT_NET_IMPL_API_PAGE_TEXT_HPP
-#define PEERKIT_NET_IMPL_API_PAGE_TEXT_HPP
+// Made by cmake/embed_page.cmake from the files in cmake/dashboard/. Edit those, and run the script.
+#ifndef PEERKIT_HTTP_API_DETAIL_PAGE_TEXT_HPP
+#define PEERKIT_HTTP_API_DETAIL_PAGE_TEXT_HPP
 
 #include <peerkit/detail/config.hpp>
 

@@ -7,7 +7,7 @@
 #
 # A component is a target for programs, peerkit::<component>. It has
 #   peerkit_<component>_headers       its headers, assigned in peerkitHeaders.cmake
-#   peerkit_<component>_sources       source files that compile function bodies (impl/*.ipp), once per project
+#   peerkit_<component>_sources       source files that compile function bodies (*.ipp), once per project
 #   peerkit_<component>_dependencies  third-party libraries that its headers or source files include
 #   peerkit_<component>_requires      components that a program gets with it
 #

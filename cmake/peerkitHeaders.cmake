@@ -22,39 +22,38 @@ endfunction()
 # What needs several of the components below.
 peerkit_assign_headers(peerkit
     discovery.hpp registry_server.hpp src.hpp
-    net/detail/registry/* net/registry_server.hpp net/registry_thread.hpp)
+    registry_server/io/* net/registry_server.hpp net/registry_thread.hpp)
 
 # Applications in the simulator.
 peerkit_assign_headers(simnet testing.hpp simnet/*)
 
 # SQLite, LZ4, libyaml, OpenSSL and c-ares.
-peerkit_assign_headers(sqlite store/registry_database.hpp store/registry_snapshot.hpp store/sqlite_*)
+peerkit_assign_headers(sqlite registry_server/disk/* store/*sqlite_*)
 peerkit_assign_headers(lz4 wire/lz4.hpp)
 peerkit_assign_headers(yaml discovery/peers_yaml.hpp discovery/detail/yaml_document.hpp)
-peerkit_assign_headers(http net/http_client.hpp net/detail/http/http_client_* net/impl/http/tls_stream.hpp)
-peerkit_assign_headers(dns net/cares_resolver.hpp net/detail/discovery/cares_*)
+peerkit_assign_headers(http net/http_client.hpp http/detail/http_client_*)
+peerkit_assign_headers(dns net/cares_resolver.hpp discovery/io/cares_*)
 
 # The HTTP API of a node.
-peerkit_assign_headers(api
-    http_api.hpp net/detail/api/* net/impl/api/*
-    net/event_writer.hpp net/node_api.hpp net/node_health.hpp net/node_json.hpp net/node_page.hpp)
+peerkit_assign_headers(api http_api.hpp http_api/*)
 
 # Asio.
-peerkit_assign_headers(net maps.hpp node.hpp pubsub.hpp streams.hpp net/* sys/async.hpp sys/datagrams.hpp)
+peerkit_assign_headers(net maps.hpp node.hpp pubsub.hpp streams.hpp net/* io/* */io/* http/*
+    sys/async.hpp sys/datagrams.hpp)
 
 # simdjson.
 peerkit_assign_headers(json
     discovery/detail/endpoint_slices.hpp discovery/detail/json_values.hpp discovery/kubernetes.hpp
     discovery/make_strategy.hpp discovery/tailscale.hpp discovery/tailscale_status.hpp
-    registry/api.hpp registry/consul.hpp registry/detail/answer_reader.hpp registry/detail/json_reply.hpp
-    registry/detail/root_exchange.hpp registry/etcd.hpp registry/make_strategy.hpp registry/peerkit_http.hpp
-    registry/request_reader.hpp store/file_store.hpp store/snapshot.hpp)
+    registry_server/api.hpp registry/consul.hpp registry/detail/answer_reader.hpp registry/detail/json_reply.hpp
+    registry_server/detail/root_exchange.hpp registry/etcd.hpp registry/make_strategy.hpp registry/peerkit_http.hpp
+    registry_server/detail/request_reader.hpp store/file_store.hpp store/detail/snapshot.hpp)
 
 # libsodium.
 peerkit_assign_headers(crypto
     crypto/detail/content_hash.hpp crypto/detail/noise.hpp crypto/identity.hpp crypto/key_file.hpp crypto/key_ring.hpp
     crypto/network_key.hpp crypto/network_keys.hpp crypto/network_name.hpp crypto/open_network.hpp
-    crypto/sealed_keys.hpp crypto/secret_bytes.hpp crypto/secure_rng.hpp crypto/sodium.hpp)
+    crypto/detail/sealed_keys.hpp crypto/detail/secret_bytes.hpp crypto/secure_rng.hpp crypto/sodium.hpp)
 
 # Only the standard library and tl::expected.
 peerkit_assign_headers(core *)

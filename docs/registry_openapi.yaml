@@ -1,6 +1,6 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The registry's HTTP interface; docs/reference/registry_protocol.md explains it.
-# tests/lint/openapi.py compares it with registry/api.hpp.
+# tests/lint/openapi.py compares it with registry_server/api.hpp.
 openapi: 3.1.0
 info:
   title: peerkit registry

@@ -12,7 +12,7 @@
 #    include <peerkit/wire/lz4.hpp>
 #endif
 #if CONSUMER_HAS_SQLITE
-#    include <peerkit/store/sqlite_connection.hpp>
+#    include <peerkit/store/detail/sqlite_connection.hpp>
 #endif
 #if CONSUMER_HAS_YAML
 #    include <peerkit/discovery/peers_yaml.hpp>

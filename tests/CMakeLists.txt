@@ -159,44 +159,51 @@ if(optimised AND TARGET peerkit_engine_bodies)
         "$<TARGET_OBJECTS:peerkit_engine_bodies>" "$<TARGET_OBJECTS:${core_bodies}>")
 endif()
 
-# Unit tests. Each folder is a layer, with a label of its name. Policies as an application writes them are in concepts/, and
-# what outsiders and dishonest members must not achieve is in trust/.
-file(GLOB layers RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/unit" CONFIGURE_DEPENDS unit/*)
-list(FILTER layers EXCLUDE REGEX "\\.")
-foreach(layer IN LISTS layers ITEMS concepts trust)
-    file(GLOB_RECURSE sources_${layer} CONFIGURE_DEPENDS unit/${layer}/*.cpp)
-    set(labels_${layer} ${layer} unit)
-endforeach()
-file(GLOB sources_concepts CONFIGURE_DEPENDS concepts/*.cpp)
-file(GLOB sources_trust CONFIGURE_DEPENDS trust/*.cpp)
-list(FILTER sources_sys EXCLUDE REGEX "/unit/sys/windows/") # see platforms/
-set(labels_sim simulations)
+# Unit tests, at the paths of their headers. Policies as an application writes them are in concepts/, and what outsiders and
+# dishonest members must not achieve is in trust/.
+file(GLOB_RECURSE unassigned RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" CONFIGURE_DEPENDS unit/*.cpp concepts/*.cpp trust/*.cpp)
+list(FILTER unassigned EXCLUDE REGEX "^unit/sys/windows/") # see platforms/
 
-# add_unit_tests(<name> LAYERS <layer>... <arguments of peerkit_add_doctest>...): the program peerkit_unit_<name>. Layers
-# that instantiate the same templates share a program, and so a batch. A batch must compile in 2.5 GB.
+# add_unit_tests(<name> FOLDERS <regex>... <arguments of peerkit_add_doctest>...): the program peerkit_unit_<name>, of the
+# tests in these folders that no earlier program has taken. Folders that instantiate the same templates share a program,
+# and so a batch. A batch must compile in 2.5 GB. A test's label is its subject, but `net` for Asio and `store` for files.
 function(add_unit_tests name)
-    cmake_parse_arguments(PARSE_ARGV 1 unit "" "" "LAYERS;BATCHES;COMPONENTS")
-    set(sources "")
-    foreach(layer IN LISTS unit_LAYERS)
-        list(APPEND sources ${sources_${layer}})
+    cmake_parse_arguments(PARSE_ARGV 1 unit "" "" "FOLDERS;BATCHES;COMPONENTS")
+    list(JOIN unit_FOLDERS "|" folders)
+    set(sources ${unassigned})
+    list(FILTER sources INCLUDE REGEX "^(unit/)?(${folders})/")
+    list(REMOVE_ITEM unassigned ${sources})
+    set(unassigned ${unassigned} PARENT_SCOPE)
+    foreach(source IN LISTS sources)
+        string(REGEX REPLACE "^(unit/)?([^/]+)/.*" "\\2" subject "${source}")
+        if(name STREQUAL "net" AND NOT subject MATCHES "^(sys|concepts)$")
+            set(subject net)
+        elseif(source MATCHES "/disk/")
+            set(subject store)
+        endif()
+        string(REGEX REPLACE "\\.cpp$" "" test "${source}")
+        string(REPLACE "/" "." test "${test}")
+        set(labels_of_${test} ${subject} unit)
+        if(name STREQUAL "sim")
+            set(labels_of_${test} simulations)
+        endif()
     endforeach()
+    list(TRANSFORM sources PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
     peerkit_add_doctest(peerkit_unit_${name} BATCHES ${unit_BATCHES} . COMPONENTS ${unit_COMPONENTS} SOURCES ${sources})
-    list(REMOVE_ITEM layers ${unit_LAYERS})
-    set(layers ${layers} PARENT_SCOPE)
 endfunction()
 
-add_unit_tests(net LAYERS net sys concepts COMPONENTS ${net_components} BATCHES
-    "^unit/net/(.*(thread|map|pubsub|subscription\\.|key_owners|health|service|dns_server|api|registry)|node_(json|metrics|page))"
+add_unit_tests(net FOLDERS net io ".*/io" http http_api sys concepts COMPONENTS ${net_components} BATCHES
+    "^unit/(net/.*(thread|map|pubsub|subscription\\.|key_owners|health|service|dns_server|registry)|http_api|data|services|registry)"
     "^concepts/|^unit/net/(message|async_|node/recorded_node|coroutine_strategy|discovery_driver)"
-    "^unit/net/(detail/node/|node|key_change|entry_watch|event_)")
-add_unit_tests(data LAYERS data simnet COMPONENTS ${pure_components} simnet)
-add_unit_tests(discovery LAYERS discovery COMPONENTS ${pure_components} yaml)
-add_unit_tests(registry LAYERS registry COMPONENTS ${pure_components})
-add_unit_tests(gossip LAYERS gossip node trust COMPONENTS ${pure_components})
-add_unit_tests(core LAYERS detail core wire crypto membership store COMPONENTS ${pure_components} sqlite)
-add_unit_tests(sim LAYERS sim COMPONENTS ${pure_components})
-if(layers)
-    message(FATAL_ERROR "peerkit: no add_unit_tests() in tests/CMakeLists.txt names ${layers}")
+    "^unit/(node/|net/(node|key_change|entry_watch|event_))")
+add_unit_tests(core FOLDERS detail core wire crypto store ".*/disk" COMPONENTS ${pure_components} sqlite)
+add_unit_tests(data FOLDERS data simnet COMPONENTS ${pure_components} simnet)
+add_unit_tests(discovery FOLDERS discovery COMPONENTS ${pure_components} yaml)
+add_unit_tests(registry FOLDERS registry registry_server COMPONENTS ${pure_components})
+add_unit_tests(gossip FOLDERS gossip node services trust COMPONENTS ${pure_components})
+add_unit_tests(sim FOLDERS sim support COMPONENTS ${pure_components})
+if(unassigned)
+    message(FATAL_ERROR "peerkit: no add_unit_tests() in tests/CMakeLists.txt names the folder of ${unassigned}")
 endif()
 target_include_directories(peerkit_unit_net PRIVATE "${PROJECT_SOURCE_DIR}/examples") # a test runs hello.cpp
 # The tests of HTTPS make their own certificates.

@@ -34,11 +34,11 @@ PROGRAMS = CORE, GOSSIP, DATA, REGISTRY = [f"tests/peerkit_unit_{name}" for name
 # The programs that may notice a bug in each layer, the most likely one first.
 NEAR = {
     "wire": (CORE, DATA),
-    "membership": (CORE, GOSSIP),
-    "gossip": (GOSSIP,),
+    "gossip": (GOSSIP, CORE),
     "node": (GOSSIP,),
-    "data": (DATA,),
+    "data": (DATA, CORE),
     "registry": (REGISTRY,),
+    "registry_server": (REGISTRY, CORE),
     "store": (CORE,),
 }
 # The first definition wins. gold links these programs in half the time.
@@ -184,7 +184,7 @@ def notice(tests: Tests, bug: Mutation) -> str | None:
         changed.write_text(bug.text)
         stage = '#include "support/compiled_stage.cpp"\n' if "gossip/" in bug.path and bug.path.endswith(".hpp") else ""
         # The files of the engine use one another.
-        whole = re.sub(r"impl/(\w+/)?engine_(?!context)\w+\.ipp$", "impl/engine_core.ipp", bug.path)
+        whole = re.sub(r"\w+/engine_(?!context)\w+\.ipp$", "detail/engine_core.ipp", bug.path)
         (room / "bug.cpp").write_text(f"#include <peerkit/{whole}>\n{stage}")
         options = ["-I", str(room), *(["-fkeep-inline-functions"] if bug.path.endswith(".hpp") else [])]
         readers = tests.readers.get(str(ROOT / "include/peerkit" / bug.path), set()) & set(tests.compile)

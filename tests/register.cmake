@@ -47,8 +47,8 @@ endfunction()
 
 # peerkit_add_doctest(<target> [LABELS <label>...] [LONG_LABEL <label>] [BATCHES <regex>...] COMPONENTS <component>...
 #                     SOURCES <file>...)
-# One program of all SOURCES, and one test for each. A test has the LABELS, by default the variable labels_<folder> for its
-# folder in tests/ or tests/unit/, and the name of the program. With LONG_LABEL, each also has a long form with that label.
+# One program of all SOURCES, and one test for each. A test has the LABELS, by default the variable labels_of_<test>,
+# and the name of the program. With LONG_LABEL, each also has a long form with that label.
 # BATCHES becomes peerkit_batch_patterns.
 function(peerkit_add_doctest target)
     cmake_parse_arguments(PARSE_ARGV 1 tests "" "LONG_LABEL" "LABELS;BATCHES;COMPONENTS;SOURCES")
@@ -74,8 +74,8 @@ function(peerkit_add_doctest target)
         string(REGEX REPLACE "\\.cpp$" "" name "${relative}")
         string(REPLACE "/" "." name "${name}")
         set(labels ${tests_LABELS})
-        if(NOT labels AND relative MATCHES "^(unit/)?([^/]+)/")
-            set(labels ${labels_${CMAKE_MATCH_2}})
+        if(NOT labels)
+            set(labels ${labels_of_${name}})
         endif()
         if("${name}.alone" STREQUAL PEERKIT_ONE_TEST)
             cmake_language(EVAL CODE "cmake_language(DEFER CALL peerkit_add_one_test ${target} [[${source}]])")

@@ -1,9 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // A registry at work: requests in, answers out, with real signatures and everything durable before it is answered.
 #include <peerkit/core/rng.hpp>
-#include <peerkit/registry/api.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
-#include <peerkit/store/registry_database.hpp>
+#include <peerkit/registry_server/api.hpp>
+#include <peerkit/registry_server/disk/registry_database.hpp>
 
 #include <support/measure.hpp>
 #include <support/synthetic_members.hpp>

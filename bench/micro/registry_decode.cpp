@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Reading a registry's list of 10,000 nodes, beside bare simdjson On-Demand.
-#include <peerkit/core/json_writer.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
-#include <peerkit/registry/detail/api_format.hpp>
+#include <peerkit/registry_server/detail/api_format.hpp>
 
 #include <support/measure.hpp>
 #include <support/synthetic_members.hpp>

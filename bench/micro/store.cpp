@@ -1,9 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // What remembering costs: a registry's changes made durable, a node's state saved and loaded, on this machine's disk.
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
+#include <peerkit/registry_server/disk/registry_database.hpp>
 #include <peerkit/store/file_store.hpp>
-#include <peerkit/store/registry_database.hpp>
 #include <peerkit/store/sqlite_store.hpp>
 
 #include <support/measure.hpp>

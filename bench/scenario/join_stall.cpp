@@ -5,7 +5,7 @@
 #include <support/signature_check.hpp>
 #include <support/synthetic_members.hpp>
 
-#include <peerkit/net/convert.hpp>
+#include <peerkit/io/detail/convert.hpp>
 
 #include <asio/buffer.hpp>
 #include <asio/io_context.hpp>

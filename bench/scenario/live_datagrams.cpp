@@ -6,7 +6,7 @@
 
 #include <peerkit/crypto/network_key.hpp>
 #include <peerkit/crypto/sodium.hpp>
-#include <peerkit/net/convert.hpp>
+#include <peerkit/io/detail/convert.hpp>
 #include <peerkit/net/node.hpp>
 
 #include <asio/buffer.hpp>

@@ -4,9 +4,9 @@
 
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/limits.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/network_name.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/net/http_client.hpp>
 #include <peerkit/net/registry_thread.hpp>
 

@@ -1,9 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // What a replicated map with keys of 20 bytes and values of 100 costs: memory, reads, a join, repair.
 #include <peerkit/core/rng.hpp>
-#include <peerkit/data/detail/replica/anti_entropy_client.hpp>
-#include <peerkit/data/detail/replica/map_machine.hpp>
-#include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/data/io/data_link.hpp>
+#include <peerkit/data/maps/replica/anti_entropy_client.hpp>
+#include <peerkit/data/maps/replica/map_machine.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/rng.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/frame.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/network_name.hpp>
 #include <peerkit/crypto/pairing.hpp>

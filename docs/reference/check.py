@@ -128,8 +128,6 @@ def without_example(entities: list[Entity]) -> list[tuple[Entity, str]]:
 def misplaced_headers() -> list[str]:
     """Headers that are not named once in topics.dox, and names there without a header."""
     public = [path.relative_to("include/peerkit") for path in Path("include/peerkit").glob("*/*.hpp")]
-    # Headers that declare nothing only include another one, for older programs.
-    public = [path for path in public if "namespace" in Path("include/peerkit", path).read_text().lower()]
     headers = {str(path.with_suffix("")) for path in public if path.parts[0] not in ("detail", "sys") and path.name != "src.hpp"}
     named = Counter(re.findall(r"[a-z0-9_]+/[a-z0-9_]+", "".join(re.findall(r"^// headers:.*", TOPICS.read_text(), re.M))))
     wrong = [name for name in headers | set(named) if named[name] != 1 or name not in headers]

@@ -3,11 +3,11 @@
 #ifndef PEERKIT_HTTP_API_HPP
 #define PEERKIT_HTTP_API_HPP
 
-#include <peerkit/net/event_writer.hpp>
-#include <peerkit/net/node_api.hpp>
-#include <peerkit/net/node_health.hpp>
-#include <peerkit/net/node_json.hpp>
+#include <peerkit/http_api/detail/event_writer.hpp>
+#include <peerkit/http_api/detail/node_health.hpp>
+#include <peerkit/http_api/detail/node_json.hpp>
+#include <peerkit/http_api/detail/node_page.hpp>
+#include <peerkit/http_api/node_api.hpp>
 #include <peerkit/net/node_metrics.hpp>
-#include <peerkit/net/node_page.hpp>
 
 #endif

@@ -6,7 +6,7 @@
 // expect: peerkit: a DatagramTransport needs `flush\(\)`; see docs/internals/extend\.md
 // expect: peerkit: a DatagramTransport needs `stop\(\)`; see docs/internals/extend\.md
 // expect: peerkit: a DatagramTransport's optional `report_unreachable` takes an `unreachable_taker`
-#include <peerkit/net/datagram_transport.hpp>
+#include <peerkit/io/datagram_transport.hpp>
 
 using namespace peerkit;
 

@@ -2,7 +2,7 @@
 // check_http_client names the member of HttpClient a type does not have, and the page that explains it.
 // expect: peerkit: an HttpClient must be movable without throwing; see docs/internals/extend\.md
 // expect: `asio::awaitable<result<discovery::http_reply>> request\(.*, discovery::http_request\)`; see docs/internals
-#include <peerkit/net/any_http_client.hpp>
+#include <peerkit/http/any_http_client.hpp>
 
 using namespace peerkit;
 

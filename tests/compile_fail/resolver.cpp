@@ -5,8 +5,8 @@
 // expect: `asio::awaitable<result<discovery::service_records>> resolve\(.*, discovery::resolve_service\)`; see docs
 // expect: `asio::awaitable<result<discovery::text_records>> resolve\(.*, discovery::resolve_text\)`; see docs
 // expect: `asio::awaitable<result<discovery::named>> resolve\(.*, discovery::resolve_address\)`; see docs
-#include <peerkit/net/any_resolver.hpp>
-#include <peerkit/net/resolver.hpp>
+#include <peerkit/io/any_resolver.hpp>
+#include <peerkit/io/resolver.hpp>
 
 using namespace peerkit;
 

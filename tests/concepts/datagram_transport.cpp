@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Archetype and example of DatagramTransport; docs/internals/extend.md describes it.
-#include <peerkit/net/datagram_transport.hpp>
+#include <peerkit/io/datagram_transport.hpp>
 
 #include <doctest/doctest.h>
 

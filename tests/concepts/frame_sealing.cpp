@@ -4,8 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/frame.hpp>
 #include <peerkit/crypto/key_ring.hpp>
 
 #include <array>

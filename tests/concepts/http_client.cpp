@@ -1,10 +1,10 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Archetype and example of HttpClient; docs/internals/extend.md describes it.
-#include <peerkit/net/any_http_client.hpp>
+#include <peerkit/http/any_http_client.hpp>
 
 #include <doctest/doctest.h>
 
-#include <peerkit/net/cancellation.hpp>
+#include <peerkit/io/cancellation.hpp>
 
 #include "unit/net/support.hpp"
 

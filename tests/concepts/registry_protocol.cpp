@@ -5,8 +5,8 @@
 #include "support/registry_life.hpp"
 #include "support/scripted_strategy.hpp"
 
-#include <peerkit/core/base64.hpp>
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/base64.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/registry/client.hpp>
 #include <peerkit/wire/record.hpp>

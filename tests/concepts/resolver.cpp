@@ -1,12 +1,12 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Archetype and example of Resolver; docs/internals/extend.md describes it.
-#include <peerkit/net/resolver.hpp>
+#include <peerkit/io/resolver.hpp>
 
 #include <doctest/doctest.h>
 
-#include <peerkit/net/any_resolver.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/system_resolver.hpp>
+#include <peerkit/io/any_resolver.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/system_resolver.hpp>
 
 #include "unit/net/support.hpp"
 

@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/identity.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 
 #include <array>
 #include <cstdint>

@@ -11,7 +11,7 @@ How to write an example:
 - The rest are statements of one function. It may return any value, and may use co_await.
 - Blocks under one heading of a page, or in one comment of a header, belong together: each can use what the blocks before
   it declare, and can declare a variable of the same name again.
-- What no block declares, such as `node` or `log(...)`, comes from tests/docs/context/: pages.hpp for pages, <layer>.hpp
+- What no block declares, such as `node` or `log(...)`, comes from tests/docs/context/: pages.hpp for pages, <namespace>.hpp
   for headers. That file also includes what examples need. Examples have `using namespace peerkit`.
 - Examples compile with -Wall -Wextra -Werror, except that blocks without `main` may leave variables unused.
 - Readers copy examples: write one statement on a line, and check every result, with `if` or `net::or_throw`.
@@ -162,16 +162,18 @@ def source_text(source: Source) -> str:
 
 
 def all_examples() -> Iterator[tuple[str, Example]]:
-    """Each example and its context: the layer of a header, or `pages`."""
+    """Each example and its context: the namespace of a header, or `pages`. A `detail` namespace has no context."""
     for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
         for example in of_page(path.relative_to(ROOT).as_posix(), path.read_text(encoding="utf-8")):
             yield "pages", example
     for name in tree.headers(ROOT):
-        folders = pathlib.PurePosixPath(name).parts[1:-1]
-        if not {"detail", "impl", "sys"} & set(folders):
-            text = (ROOT / "include" / name).read_text(encoding="utf-8")
-            for example in of_header(f"include/{name}", text):
-                yield (folders[0] if folders else "pages"), example
+        text = (ROOT / "include" / name).read_text(encoding="utf-8")
+        spaces = [space for space in re.findall(r"^namespace (\S+) \{", text, re.MULTILINE) if "detail" not in space]
+        layer = tree.layer_of(name)
+        if spaces or name.count("/") < 3 or (layer == "core" and "detail {" not in text):
+            context = layer if layer in ("core", "simnet") else spaces[0] if spaces else "pages"
+            for example in of_header(f"include/{name}", text) if layer != "sys" else ():
+                yield context, example
 
 
 def chosen(words: list[str]) -> Iterator[tuple[str, Example]]:

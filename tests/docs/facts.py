@@ -11,7 +11,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 INCLUDE = ROOT / "include/peerkit"
 # The error enums that applications receive, the most useful first, and their headers.
 ERRORS = {
-    "net": "net/error.hpp",
+    "net": "io/error.hpp",
     "gossip": "gossip/error.hpp",
     "contact": "gossip/contact_error.hpp",
     "data": "data/error.hpp",
@@ -167,7 +167,7 @@ def node_config() -> "list[str]":
 
 
 def metrics() -> "list[str]":
-    text = read("net/impl/api/node_metrics.ipp") + read("net/impl/api/data_routes.ipp")
+    text = read("http_api/detail/node_metrics.ipp") + read("http_api/detail/data_routes.ipp")
     of_process = re.search(r"^inline void write_process\(.*?^}", text, re.M | re.S)
     assert of_process
     total = {"counter": "_total"}
@@ -179,7 +179,7 @@ def metrics() -> "list[str]":
 
 
 def registry_metrics() -> "set[str]":
-    return set(re.findall(r'(?:counter|gauge|info)\("(\w+)"', read("registry/metrics.hpp")))
+    return set(re.findall(r'(?:counter|gauge|info)\("(\w+)"', read("registry_server/detail/metrics.hpp")))
 
 
 def run(program: pathlib.Path, *words: str) -> str:
@@ -255,7 +255,7 @@ def strategies(discover: pathlib.Path) -> "list[str]":
 
 def routes() -> "list[str]":
     """What a node answers, as `GET /members`."""
-    text = read("net/impl/api/node_api.ipp") + read("net/impl/api/data_routes.ipp")
+    text = read("http_api/detail/node_api.ipp") + read("http_api/detail/data_routes.ipp")
     text += "".join((ROOT / "examples/programs/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp"))
     text = text.replace("add_public(", 'add("GET", ')
     return [f"{method} {path}" for method, path in re.findall(r'(?:on|add)\(\s*"(\w+)",\s*"(/[^"]*)"', text)]

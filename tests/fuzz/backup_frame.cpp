@@ -1,9 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the restore of a backup frame, whose checksum is correct.
-#include <peerkit/core/byte_sink.hpp>
-#include <peerkit/data/detail/replica/replicated_machine.hpp>
-#include <peerkit/data/detail/storage/backup_format.hpp>
-#include <peerkit/data/detail/storage/map_file.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
+#include <peerkit/data/maps/replica/replicated_machine.hpp>
+#include <peerkit/data/maps/storage/backup_format.hpp>
+#include <peerkit/data/maps/storage/map_file.hpp>
 
 #include <cstddef>
 #include <cstdint>

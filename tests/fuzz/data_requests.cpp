@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes topics and maps with the requests and answers of a member: each request gets one answer at most.
-#include <peerkit/data/detail/partition/partitioned_machine.hpp>
-#include <peerkit/data/detail/pubsub/pubsub_machine.hpp>
-#include <peerkit/data/detail/replica/replicated_machine.hpp>
+#include <peerkit/data/maps/partition/partitioned_machine.hpp>
+#include <peerkit/data/maps/replica/replicated_machine.hpp>
+#include <peerkit/data/pubsub/pubsub_machine.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the DNS codec: what it accepts is written again and read as the same, what is written is accepted.
-#include <peerkit/wire/dns_message.hpp>
-#include <peerkit/wire/dns_writer.hpp>
+#include <peerkit/wire/detail/dns_message.hpp>
+#include <peerkit/wire/detail/dns_writer.hpp>
 
 #include <array>
 #include <cstddef>

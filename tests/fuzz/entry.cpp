@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes entries and their marks: what is accepted is written again as the same bytes.
-#include <peerkit/wire/entry.hpp>
+#include <peerkit/wire/detail/entry.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes seal and open with every sealing: what was sealed opens in its place only, and not after one change.
-#include <peerkit/crypto/frame.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/key_ring.hpp>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the way of a request through proxies: lines of a header count as one, and only proxies are passed over.
-#include <peerkit/net/detail/http/forwarded_for.hpp>
+#include <peerkit/http/detail/forwarded_for.hpp>
 
 #include <array>
 #include <cstddef>

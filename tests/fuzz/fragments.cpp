@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the reassembly of fragments: each message is its lane's fragments in order, and fits into a frame.
-#include <peerkit/gossip/detail/connections/frame_scheduler.hpp>
+#include <peerkit/gossip/connections/frame_scheduler.hpp>
 
 #include <cstddef>
 #include <cstdint>

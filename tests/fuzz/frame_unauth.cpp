@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes frames from strangers: without the network key nothing opens, and nothing of the receiver changes.
-#include <peerkit/crypto/frame.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 
 #include <peerkit/crypto/key_ring.hpp>
 

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // HTTP responses from a hostile server: limits hold, and the pieces they arrive in do not matter.
-#include <peerkit/net/detail/http/http_message.hpp>
+#include <peerkit/http/detail/http_message.hpp>
 
 #include <algorithm>
 #include <cstddef>

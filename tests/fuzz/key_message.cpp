@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes requests for network keys and their answers: what was read is written again as it was.
-#include <peerkit/wire/key_message.hpp>
+#include <peerkit/wire/detail/key_message.hpp>
 
 #include <array>
 #include <cstddef>

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the changes in the file of a map: what was loaded is the same after it is stored and loaded again.
-#include <peerkit/data/detail/replica/map_store.hpp>
-#include <peerkit/data/detail/storage/map_file.hpp>
+#include <peerkit/data/maps/replica/map_store.hpp>
+#include <peerkit/data/maps/storage/map_file.hpp>
 
 #include <cstddef>
 #include <cstdint>

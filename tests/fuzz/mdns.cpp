@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes both sides of multicast DNS: whatever arrives, they stay bounded, send only whole packets, and come to rest.
-#include <peerkit/discovery/mdns_browser.hpp>
-#include <peerkit/discovery/mdns_responder.hpp>
+#include <peerkit/discovery/mdns/mdns_browser.hpp>
+#include <peerkit/discovery/mdns/mdns_responder.hpp>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes lists of node ids: what was read prints and reads back, refusals point into the text.
-#include <peerkit/core/node_id_list.hpp>
+#include <peerkit/core/detail/node_id_list.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the packet checker: what it accepts is read without surprise, and written again are the bytes that it knows.
 #include <peerkit/wire/detail/broadcast_timestamp.hpp>
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/detail/tally.hpp>
-#include <peerkit/wire/message.hpp>
 
 #include <array>
 #include <cstddef>

@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes what hidden members add to packets and records: what was read is written and read again as it was.
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/detail/path_messages.hpp>
-#include <peerkit/wire/message.hpp>
-#include <peerkit/wire/record_block.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
 
 #include <array>
 #include <cstddef>

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the grammar of written peers: bounds hold, refusals point into the text, what was read prints and reads back.
 #include <peerkit/discovery/detail/peers_table.hpp>
-#include <peerkit/discovery/peers_text.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes peer lists in YAML and JSON: limits hold, messages point into the text, and entries read back as plain ones.
-#include <peerkit/discovery/peers_text.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/peers_yaml.hpp>
 
 #include <cstddef>

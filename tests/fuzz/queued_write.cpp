@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the writes a replica keeps in its database: what is accepted is within bounds and is stored as the same bytes.
-#include <peerkit/registry/queued_write.hpp>
+#include <peerkit/registry_server/detail/queued_write.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,9 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the reader of a registry's answers: what it takes is within bounds and survives being written again.
-#include <peerkit/core/json_writer.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
-#include <peerkit/registry/detail/api_format.hpp>
-#include <peerkit/registry/detail/root_exchange.hpp>
+#include <peerkit/registry_server/detail/api_format.hpp>
+#include <peerkit/registry_server/detail/root_exchange.hpp>
 
 #include <cstddef>
 #include <cstdint>

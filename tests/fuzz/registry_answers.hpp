@@ -5,9 +5,9 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/description.hpp>
-#include <peerkit/crypto/challenge.hpp>
+#include <peerkit/crypto/detail/challenge.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/registry/protocol.hpp>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes a root: registrations, heartbeats, removals and time, against a simple model, a disk and a follower.
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/registry/registry_logic.hpp>
+#include <peerkit/registry_server/registry_logic.hpp>
 
 #include "support/registrants.hpp"
 #include "support/registry_disk.hpp"

@@ -2,8 +2,8 @@
 // Fuzzes the registry's interface: any request has an answer that clients can read; what is refused changes nothing.
 #include <peerkit/core/rng.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/registry/api.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
+#include <peerkit/registry_server/api.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the reader of gossip_state.json: what it takes is within the bounds and is written and read again the same.
-#include <peerkit/store/snapshot.hpp>
+#include <peerkit/store/detail/snapshot.hpp>
 
 #include "support/stored.hpp"
 

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes a stream listener with a peer's requests and responses, interleaved with the application's calls.
-#include <peerkit/core/byte_sink.hpp>
-#include <peerkit/data/detail/stream/stream_machine.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
+#include <peerkit/data/streams/stream_machine.hpp>
 
 #include <array>
 #include <chrono>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Carries messages of many handshakes to and fro, changed, repeated and out of order: none of them proves too much.
-#include <peerkit/gossip/detail/connections/stream_session.hpp>
+#include <peerkit/gossip/connections/stream_session.hpp>
 
 #include <array>
 #include <cstddef>

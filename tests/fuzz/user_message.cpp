@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the bodies that carry user data: what is accepted is written again as the same bytes.
-#include <peerkit/wire/user_message.hpp>
+#include <peerkit/wire/detail/user_message.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The example programs as separate processes: two find each other, one leaves, one is killed and comes back.
-#include <peerkit/net/detail/discovery/child_process.hpp>
-#include <peerkit/net/detail/io/port_pair.hpp>
+#include <peerkit/io/detail/child_process.hpp>
+#include <peerkit/io/detail/port_pair.hpp>
 
 #include "support/scratch_directory.hpp"
 #include "support/skip_program.hpp"

@@ -5,16 +5,16 @@
 //   integration_registry_signer serve <network>    answers lines of standard input until it ends:
 //     record <number> <name> <port> <incarnation>  -> <node id> <record in Base64>
 //     proof <number> <challenge in hex> <registration as JSON> -> <signature in hex>
-#include <peerkit/core/base64.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/base64.hpp>
 #include <peerkit/core/limits.hpp>
-#include <peerkit/crypto/challenge.hpp>
+#include <peerkit/crypto/detail/challenge.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/network_name.hpp>
-#include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/registry/detail/admission.hpp>
-#include <peerkit/registry/request_reader.hpp>
+#include <peerkit/registry_server/detail/admission.hpp>
+#include <peerkit/registry_server/detail/request_reader.hpp>
 
 #include <array>
 #include <cstddef>

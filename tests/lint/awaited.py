@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # g++ 12 destroys the members of an aggregate twice if it is initialized inside a co_await expression.
-"""Checks that the public asynchronous functions take owning aggregates through net/detail/io/braced.hpp."""
+"""Checks that the public asynchronous functions take owning aggregates through io/detail/braced.hpp."""
 import pathlib
 import re
 import sys
@@ -37,7 +37,7 @@ def owns(type_name: str, structs: Structs) -> bool:
 def check(root: pathlib.Path) -> Iterator[tree.Finding]:
     public = sorted(root.glob("include/peerkit/*/*.hpp"))
     structs = {name: FIELD.findall(body) for path in public for name, body in STRUCT.findall(tree.code(path))}
-    for path in sorted(root.glob("include/peerkit/net/*.hpp")):
+    for path in (path for path in public if path.parent.name in ("net", "io", "http", "http_api")):
         shown = path.relative_to(root).as_posix()
         text = tree.bare(PRIVATE.sub(lambda hidden: "\n" * hidden[0].count("\n"), path.read_text(encoding="utf-8")))
         for function in FUNCTION.finditer(text):

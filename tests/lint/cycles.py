@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Each header can be the first that a program includes, also where the bodies are not compiled apart.
-"""Follows the includes of each header as the preprocessor does, with the bodies in impl/*.ipp.
+"""Follows the includes of each header as the preprocessor does, with the bodies in *.ipp.
 
 Most tests compile the bodies apart, so they do not notice a body that is read before a header that it needs."""
 
@@ -40,7 +40,7 @@ def cycles(file: str, files: dict[str, list[Include]], read: set[str], waiting: 
 def check(root: pathlib.Path) -> Iterator[tree.Finding]:
     files = {name: includes_of(root / "include" / name) for name in tree.headers(root)}
     for first in files:
-        if "/impl/" not in first:
+        if first.endswith(".hpp"):
             for body, include in cycles(first, files, set(), set()):
                 text = f"is read before <{include.name}> in a program that begins with <{first}>"
                 yield tree.Finding("cycle", "include/" + body, include.line, text)

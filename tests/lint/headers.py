@@ -26,8 +26,8 @@ LIBRARY = {
 RULES = {
     "unlisted": "every header matches a pattern of cmake/peerkitHeaders.cmake",
     "gone": "every pattern assigns a header",
-    "uncompiled": "one source file compiles each impl/*.ipp: one of the component whose header includes it, or of a required one",
-    "entry": "the component of an entry header compiles every impl/*.ipp that the header reaches",
+    "uncompiled": "one source file compiles each .ipp file: one of the component whose header includes it, or of a required one",
+    "entry": "the component of an entry header compiles every .ipp file that the header reaches",
     "component": "what a header reaches through its includes belongs to its component or one that component requires",
     "idle": "a header of a component with a dependency of its own reaches that dependency; else it belongs to core",
     "version": "detail/config.hpp states the version; the vcpkg port agrees",
@@ -117,7 +117,7 @@ def check(root):
                     "component", "include/" + header, 1, f"is in component {component} but reaches <{name}>{via}"
                 )
         own = set(dependencies.get(component, []))
-        # The net layer is the net component, whether or not it uses Asio.
+        # The Asio layers are the net component, even where a header needs no Asio.
         if own and component not in ("core", "net") and not own & {LIBRARY.get(name.split("/")[0]) for name in reached}:
             yield tree.Finding(
                 "idle", "include/" + header, 1, f"is in component {component} but needs no {', '.join(sorted(own))}"

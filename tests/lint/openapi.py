@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The registry's OpenAPI file, its routes and its errors say the same.
-"""Checks docs/registry_openapi.yaml against registry/api.hpp and registry/error.hpp, and, where Python has the packages
+"""Checks docs/registry_openapi.yaml against registry_server/api.hpp and registry/error.hpp, and, where Python has the packages
 for it (yaml, openapi_spec_validator), that it is valid."""
 import re
 import sys
@@ -9,7 +9,7 @@ import sys
 import tree
 
 FILE = "docs/registry_openapi.yaml"
-API = "include/peerkit/registry/api.hpp"
+API = "include/peerkit/registry_server/api.hpp"
 ERRORS = "include/peerkit/registry/error.hpp"
 RULES = {
     "route": f"{FILE} describes the routes of {API} with their methods, and no others",

@@ -1,13 +1,12 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The pure layers print nothing, end nothing, throw nothing, and ask neither clock, thread nor entropy.
-"""Checks include/peerkit/{core,wire,crypto,membership,gossip,discovery,registry,node,data,sim} for what a pure core must not do."""
+"""Checks the sans-I/O layers for what a pure core must not do."""
 import re
 import sys
 
 import tree
 
-PURE = {"detail", "core", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "data", "sim"}
 # The one place where the standard clock is wrapped as a model of the clock concept.
 CLOCKS = {"peerkit/core/clock.hpp"}
 
@@ -43,8 +42,7 @@ PATTERNS = [(rule, re.compile(pattern)) for rule, pattern in PATTERNS]
 
 def check(root):
     for header in tree.headers(root):
-        parts = header.split("/")
-        if len(parts) < 3 or parts[1] not in PURE:
+        if tree.layer_of(header) not in tree.SANS_IO:
             continue
         for number, line in enumerate(tree.code(root / "include" / header).splitlines(), 1):
             for rule, pattern in PATTERNS:

@@ -35,7 +35,7 @@ def lists(**components):
 
 LISTS = {
     "core": [
-        "peerkit/core/a.hpp", "peerkit/core/impl/body.hpp", "peerkit/detail/config.hpp", "peerkit/discovery/d.hpp",
+        "peerkit/core/a.hpp", "peerkit/core/detail/body.hpp", "peerkit/detail/config.hpp", "peerkit/discovery/d.hpp",
     ],
     "crypto": ["peerkit/crypto/s.hpp"],
     "json": ["peerkit/discovery/j.hpp"],
@@ -62,11 +62,11 @@ GOOD = {
     "include/peerkit/core/a.hpp": header(
         "peerkit/core/a.hpp",
         "#include <peerkit/detail/config.hpp>\n#include <tl/expected.hpp>\n"
-        "#include <peerkit/core/impl/body.hpp>\n// throw, std::cout and abort() in a comment are words\n"
+        "#include <peerkit/core/detail/body.hpp>\n// throw, std::cout and abort() in a comment are words\n"
         'inline char const* words = "throw std::cout << abort()"; inline int million = 1\'000\'000;\n'
         "#define helper 1\n#undef helper\nstatic_assert(sizeof(int) == 4);",
     ),
-    "include/peerkit/core/impl/body.hpp": header("peerkit/core/impl/body.hpp", "#include <peerkit/core/a.hpp>"),
+    "include/peerkit/core/detail/body.hpp": header("peerkit/core/detail/body.hpp", "#include <peerkit/core/a.hpp>"),
     "include/peerkit/crypto/s.hpp": header("peerkit/crypto/s.hpp", "#include <peerkit/core/a.hpp>\n#include <sodium.h>"),
     "include/peerkit/discovery/d.hpp": header("peerkit/discovery/d.hpp", "#include <peerkit/core/a.hpp>"),
     "include/peerkit/discovery/j.hpp": header("peerkit/discovery/j.hpp", "#include <simdjson.h>"),
@@ -85,7 +85,7 @@ GOOD = {
     "README.md": "peerkit\n",
 }
 for listed in LISTS.values():
-    for name in (name for name in listed if "/impl/" not in name):
+    for name in (name for name in listed if "/core/detail/" not in name):
         GOOD["tests/unit/" + name.removeprefix("peerkit/").replace(".hpp", ".cpp")] = unit(name)
 
 
@@ -119,7 +119,7 @@ components:
       enum:
         - bad
 """
-ROUTES = header("peerkit/registry/api.hpp", '    {"/a", "GET"},')
+ROUTES = header("peerkit/registry_server/api.hpp", '    {"/a", "GET"},')
 CODES = header("peerkit/registry/error.hpp", '    {bad, 400, "bad", "it is bad"},')
 PAGE = "# peerkit\n\n## Two `words`!\n\n[a](docs/a.md#a-page) [b](#two-words) [c](https://example.org/x.md#y) `[d](x)`\n"
 # Files only one lint looks at.
@@ -131,7 +131,7 @@ GOOD_FOR = {
     "file_names": dict.fromkeys(["null", "a.nul", "com10", "console.txt", "a b/.c", "caf\xe9", "x" * 120], ""),
     "openapi": {
         "docs/registry_openapi.yaml": OPENAPI,
-        "include/peerkit/registry/api.hpp": ROUTES,
+        "include/peerkit/registry_server/api.hpp": ROUTES,
         "include/peerkit/registry/error.hpp": CODES,
     },
     "links": {"README.md": PAGE, "docs/a.md": "# A page\n\n[back](../README.md#two-words)\n"},
@@ -144,7 +144,7 @@ GOOD_FOR = {
 
 
 def core(body):
-    body = "#include <peerkit/core/impl/body.hpp>\n" + body
+    body = "#include <peerkit/core/detail/body.hpp>\n" + body
     return {"include/peerkit/core/a.hpp": header("peerkit/core/a.hpp", body)}
 
 
@@ -207,14 +207,29 @@ BAD = {
                 "include/peerkit/net/n.hpp": header("peerkit/net/n.hpp", "#include <peerkit/sim/world.hpp>"),
             },
             {
-                **with_header("core", "peerkit/sim/world.hpp", "#include <peerkit/net/n.hpp>"),
+                **with_header("net", "peerkit/node/io/r.hpp"),
+                **with_header("net", "peerkit/net/facade.hpp", "#include <peerkit/node/io/r.hpp>"),
+                **with_header("net", "peerkit/io/i.hpp", "#include <peerkit/net/facade.hpp>"),
+            },
+            {
+                **with_header("net", "peerkit/discovery/io/i.hpp"),
+                **with_header("core", "peerkit/discovery/e.hpp", "#include <peerkit/discovery/io/i.hpp>"),
             },
         ],
-        "subject": [
-            with_header("net", "peerkit/net/detail/io/i.hpp", "#include <peerkit/net/n.hpp>"),
+        "product": [
             {
-                **with_header("net", "peerkit/net/detail/node/r.hpp"),
-                **with_header("net", "peerkit/net/key_owners.hpp", "#include <peerkit/net/detail/node/r.hpp>"),
+                **with_header("core", "peerkit/data/m.hpp"),
+                **with_header("net", "peerkit/node/io/r.hpp", "#include <peerkit/data/m.hpp>"),
+            },
+            {
+                **with_header("core", "peerkit/sim/world.hpp"),
+                **with_header("core", "peerkit/store/s.hpp", "#include <peerkit/sim/world.hpp>"),
+            },
+        ],
+        "node": [
+            {
+                **with_header("net", "peerkit/node/io/r.hpp"),
+                **with_header("net", "peerkit/data/io/l.hpp", "#include <peerkit/node/io/r.hpp>"),
             },
         ],
         "unknown-layer": [with_header("core", "peerkit/misc/m.hpp"), with_header("core", "peerkit/loose.hpp")],
@@ -228,21 +243,22 @@ BAD = {
         ],
         "own-include": [core('#include "a2.hpp"')],
         "missing": [core("#include <peerkit/core/nowhere.hpp>")],
-        "impl": [
-            {"include/peerkit/core/impl/a.hpp": header("peerkit/core/impl/a.hpp")},
+        "bodies": [
+            {"include/peerkit/core/detail/a.ipp": header("peerkit/core/detail/a.ipp")},
+            {**core("#include <peerkit/core/a.ipp>"), "include/peerkit/core/a.ipp": header("peerkit/core/a.ipp")},
             {
-                **core("#include <peerkit/core/impl/a.hpp>"),
-                "include/peerkit/core/impl/a.hpp": header("peerkit/core/impl/a.hpp", "#include <peerkit/core/a.hpp>"),
+                **core("#include <peerkit/core/detail/a.ipp>"),
+                "include/peerkit/core/detail/a.ipp": header("peerkit/core/detail/a.ipp", "#include <peerkit/core/a.hpp>"),
                 "include/peerkit/discovery/d.hpp": header(
-                    "peerkit/discovery/d.hpp", "#include <peerkit/core/impl/a.hpp>"
+                    "peerkit/discovery/d.hpp", "#include <peerkit/core/detail/a.ipp>"
                 ),
             },
         ],
     },
     "cycles": {
         "cycle": [{
-            "include/peerkit/net/n.hpp": header("peerkit/net/n.hpp", "#include <peerkit/net/impl/n.ipp>"),
-            "include/peerkit/net/impl/n.ipp": header("peerkit/net/impl/n.ipp", "#include <peerkit/net/part.hpp>"),
+            "include/peerkit/net/n.hpp": header("peerkit/net/n.hpp", "#include <peerkit/node/io/n.ipp>"),
+            "include/peerkit/node/io/n.ipp": header("peerkit/node/io/n.ipp", "#include <peerkit/net/part.hpp>"),
             "include/peerkit/net/part.hpp": header("peerkit/net/part.hpp", "#include <peerkit/net/n.hpp>\nPEERKIT_END_NAMESPACE"),
         }],
     },
@@ -252,15 +268,15 @@ BAD = {
             relisted(core=[*LISTS["core"], "peerkit/node/gone.hpp"]),
             relisted(net=["peerkit/crypto/*", "peerkit/net/n.hpp"]),
         ],
-        "uncompiled": [{"include/peerkit/net/impl/n.ipp": header("peerkit/net/impl/n.ipp")}],
+        "uncompiled": [{"include/peerkit/node/io/n.ipp": header("peerkit/node/io/n.ipp")}],
         "entry": [
             {
                 **relisted(net=["peerkit/net/n.hpp", "peerkit/node.hpp"]),
                 "cmake/peerkitDependencies.cmake": TABLE + "set(peerkit_net_sources peerkit/src/net.cpp)\n",
                 "include/peerkit/node.hpp": header("peerkit/node.hpp", "#include <peerkit/net/n.hpp>"),
-                "include/peerkit/net/n.hpp": header("peerkit/net/n.hpp", "#include <peerkit/net/impl/n.ipp>"),
-                "include/peerkit/net/impl/n.ipp": header("peerkit/net/impl/n.ipp"),
-                "include/peerkit/src/net.cpp": "#include <peerkit/net/impl/n.ipp>\n",
+                "include/peerkit/net/n.hpp": header("peerkit/net/n.hpp", "#include <peerkit/node/io/n.ipp>"),
+                "include/peerkit/node/io/n.ipp": header("peerkit/node/io/n.ipp"),
+                "include/peerkit/src/net.cpp": "#include <peerkit/node/io/n.ipp>\n",
             }
         ],
         "component": [
@@ -348,7 +364,7 @@ BAD = {
         "route": [
             {"docs/registry_openapi.yaml": OPENAPI.replace("  /a:", "  /b:")},
             {"docs/registry_openapi.yaml": OPENAPI.replace("    get:", "    put:")},
-            {"include/peerkit/registry/api.hpp": ROUTES.replace('{"/a"', '{"/b", "GET"},\n    {"/a"')},
+            {"include/peerkit/registry_server/api.hpp": ROUTES.replace('{"/a"', '{"/b", "GET"},\n    {"/a"')},
         ],
         "status": [
             {"docs/registry_openapi.yaml": OPENAPI.replace('"202"', '"201"')},

@@ -29,9 +29,11 @@ def check(root):
             header = "peerkit/" + path.relative_to(unit).with_suffix(".hpp").as_posix()
             folder = "peerkit/" + path.relative_to(unit).parent.as_posix() + ".hpp"
             # A header with much to test has a folder. A layer's folder is not that of the entry header with its name.
-            if folder.count("/") > 1 and (root / "include" / folder).is_file():
+            if folder.count("/") > 1 and (root / "include" / folder).is_file() and not (root / "include" / header).is_file():
                 header = folder
-            if not (root / "include" / header).is_file():
+            if header.startswith("peerkit/support/"):  # test machinery has tests too
+                header = header.removeprefix("peerkit/")
+            if not any((root / base / header).is_file() for base in ("include", "tests")):
                 yield tree.Finding("stray", shown, 1, f"<{header}> does not exist")
             first = next(tree.includes(path), (1, "", "nothing"))
             if first[2] != header:

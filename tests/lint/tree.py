@@ -33,14 +33,26 @@ ENTRY_HEADERS = {
     "testing.hpp": "simnet",
     "registry_server.hpp": "peerkit",
 }
+# The subjects whose folders hold sans-I/O code, lowest first. Their subfolders disk/ and io/ are the exception.
+SANS_IO = [
+    "detail", "core", "wire", "crypto", "gossip", "discovery", "registry", "node", "data", "services", "registry_server", "sim",
+]
 # What was released is kept as it was: neither its programs nor its state follow the rules of today.
 RELEASED = ("tests", "released")
 
 
 def headers(root):
-    """Paths of all headers, relative to include/, sorted: the files with their bodies (impl/*.ipp) as well."""
+    """Paths of all headers, relative to include/, sorted: the files with their bodies (*.ipp) as well."""
     base = root / "include"
     return sorted(p.relative_to(base).as_posix() for p in base.rglob("*.[hi]pp"))
+
+
+def layer_of(header):
+    """The layer of a path below include/: its subject, with /disk or /io if it is in such a subfolder."""
+    if header == "peerkit/node/dns_zone.hpp":  # a public path
+        return "services"
+    folders = header.split("/")[1:-1]
+    return "/".join(folders[:1] + [name for name in folders[1:] if name in ("disk", "io")])
 
 
 def sources(root):

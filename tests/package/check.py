@@ -32,16 +32,16 @@ TELLING = {
     "core": "peerkit/core/error.hpp",
     "crypto": "peerkit/crypto/sodium.hpp",
     "json": "peerkit/discovery/tailscale_status.hpp",
-    "net": "peerkit/net/detail/io/file_read.hpp",
-    "api": "peerkit/net/detail/api/api_router.hpp",
-    "dns": "peerkit/net/detail/discovery/cares_channel.hpp",
-    "http": "peerkit/net/detail/http/http_client_connection.hpp",
+    "net": "peerkit/io/detail/file_read.hpp",
+    "api": "peerkit/http_api/detail/api_router.hpp",
+    "dns": "peerkit/discovery/io/cares_channel.hpp",
+    "http": "peerkit/http/detail/http_client_connection.hpp",
     "lz4": "peerkit/wire/lz4.hpp",
-    "sqlite": "peerkit/store/sqlite_connection.hpp",
+    "sqlite": "peerkit/store/detail/sqlite_connection.hpp",
     "yaml": "peerkit/discovery/detail/yaml_document.hpp",
     "simnet": "peerkit/simnet/detail/event_loop.hpp",
 }
-# For those who compile the library by hand. (Headers in impl/ belong to others, which include them.)
+# For those who compile the library by hand.
 BY_HAND = ("peerkit/net/src.hpp", "peerkit/src.hpp")
 HEADERS_ALONE = "-DPEERKIT_COMPILE_ONCE=OFF"
 
@@ -159,7 +159,7 @@ class World:
             for component in self.headers
             if component in components
             for header in self.headers[component]
-            if header not in BY_HAND and "/impl/" not in header
+            if header not in BY_HAND
         ]
         if not whole:
             included = [TELLING[component] for component in self.headers if component in components & TELLING.keys()]

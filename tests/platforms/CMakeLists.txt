@@ -33,10 +33,10 @@ target_compile_options(peerkit_development INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-
     "$<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>") # doctest uses __COUNTER__
 
 # Tests that depend on byte order or type sizes, and those of the application simulator.
-file(GLOB sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp"
-    "${tests}/unit/simnet/*.cpp" "${tests}/unit/simnet/cluster/*.cpp")
+file(GLOB_RECURSE sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp"
+    "${tests}/unit/simnet/*.cpp")
 list(FILTER sources EXCLUDE REGEX "/simnet/seeds\\.cpp$") # needs setenv and /proc
-list(APPEND sources "${tests}/sim/determinism.cpp" "${tests}/unit/data/detail/storage/map_file.cpp")
+list(APPEND sources "${tests}/sim/determinism.cpp" "${tests}/unit/data/maps/storage/map_file.cpp")
 set(components core crypto json lz4 simnet)
 set(programs example_hello example_cache)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "s390x") # which is here for its order of bytes
@@ -48,7 +48,7 @@ if(WIN32)
     file(STRINGS windows_tests.txt of_net REGEX "^[a-z]")
     list(TRANSFORM of_net PREPEND "${tests}/unit/")
     list(APPEND sources ${of_system} ${of_net})
-    list(FILTER sources EXCLUDE REGEX "/unit/(core/file_access|crypto/key_file|sys/netlink|sys/process)\\.cpp$")
+    list(FILTER sources EXCLUDE REGEX "/unit/(core/detail/file_access|crypto/key_file(/.*)?|sys/netlink|sys/process)\\.cpp$")
     list(APPEND components peerkit api dns http sqlite yaml)
 endif()
 
@@ -73,7 +73,7 @@ if(WIN32)
     peerkit_add_program(child SOURCES child.cpp)
     # Every header after those of COM, which make macros of words such as `interface`.
     file(GLOB_RECURSE headers RELATIVE "${peerkit_SOURCE_DIR}/include" "${peerkit_SOURCE_DIR}/include/*.hpp")
-    list(FILTER headers EXCLUDE REGEX "/impl/|/src\\.hpp$")
+    list(FILTER headers EXCLUDE REGEX "/src\\.hpp$")
     list(TRANSFORM headers REPLACE "(.+)" "#include <\\1>\n")
     string(JOIN "" text "#include <winsock2.h>\n#include <objbase.h>\n#define small char\n" ${headers})
     file(CONFIGURE OUTPUT "${generated}/after_com.cpp" CONTENT "${text}")

@@ -42,7 +42,7 @@ ln -sf /usr/include/{asio,doctest,sodium,sodium.h,simdjson.h,tl,lz4.h,sqlite3.h,
 ln -sf /usr/include/openssl/* /usr/include/*/openssl/* "$dependencies/openssl"
 
 source=$folder/$target.cpp
-(cd include && find peerkit -name '*.hpp' ! -path '*/impl/*' ! -name src.hpp | sort | sed 's/.*/#include <&>/') >"$source"
+(cd include && find peerkit -name '*.hpp' ! -name src.hpp | sort | sed 's/.*/#include <&>/') >"$source"
 cat examples/hello.cpp >>"$source"
 flags=(-std=c++20 -Wall -Wextra -Wconversion -Wshadow -Werror -I include -isystem "$dependencies" -DASIO_STANDALONE
     -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE)

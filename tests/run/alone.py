@@ -30,9 +30,9 @@ def header_entry(header: str, entries: "list[dict[str, str]]") -> "dict[str, str
 
 
 def uncovered_headers(sources: "list[str]") -> "list[str]":
-    """The headers that no source includes first. Files in impl/, and src.hpp, hold only the bodies of other headers."""
+    """The headers that no source includes first. .ipp files and src.hpp hold only the bodies of other headers."""
     covered = {next(tree.includes(pathlib.Path(source)), (0, "", ""))[2] for source in sources} | {"peerkit/src.hpp"}
-    return [header for header in tree.headers(ROOT) if header not in covered and "/impl/" not in header]
+    return [header for header in tree.headers(ROOT) if header not in covered and header.endswith(".hpp")]
 
 
 def complaint(entry: "dict[str, str]") -> str:

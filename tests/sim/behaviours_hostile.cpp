@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Scenarios: one member holds the key and lies. Nobody honest dies of it, nobody dead lives by it, nothing grows.
-#include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/sim/insider.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
+#include <support/sim/insider.hpp>
 
 #include "support.hpp"
 

@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_SIM_CHECKED_RUN_HPP
 #define PEERKIT_TESTS_SIM_CHECKED_RUN_HPP
 
-#include <peerkit/sim/plan.hpp>
+#include <support/sim/plan.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -2,7 +2,7 @@
 // Scenarios: digests bring together what gossip missed, under loss and churn, and a liar does not keep them busy.
 #include "support.hpp"
 
-#include <peerkit/sim/insider.hpp>
+#include <support/sim/insider.hpp>
 
 #include <doctest/doctest.h>
 

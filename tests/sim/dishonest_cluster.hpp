@@ -3,10 +3,10 @@
 #ifndef PEERKIT_TESTS_SIM_DISHONEST_CLUSTER_HPP
 #define PEERKIT_TESTS_SIM_DISHONEST_CLUSTER_HPP
 
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/gossip/access_lists.hpp>
-#include <peerkit/sim/insider.hpp>
+#include <support/sim/insider.hpp>
 
 #include <doctest/doctest.h>
 

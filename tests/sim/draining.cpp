@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Scenarios: a leaving node answers the requests that it has accepted, and refuses the rest.
-#include <peerkit/net/node_timer.hpp>
+#include <peerkit/io/node_timer.hpp>
 #include <peerkit/simnet/cluster.hpp>
 
 #include <asio/detached.hpp>

@@ -2,8 +2,8 @@
 // Scenarios: maps end equal everywhere, nothing erased comes back, each version is told once, and what a change costs.
 #include "support.hpp"
 
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/envelope.hpp>
-#include <peerkit/wire/message.hpp>
 
 #include <doctest/doctest.h>
 

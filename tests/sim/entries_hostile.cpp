@@ -2,7 +2,7 @@
 // Scenario: a member forges the entries of others, floods its own and asks for everything; nobody else is the worse.
 #include <peerkit/crypto/detail/signed_bytes.hpp>
 #include <peerkit/crypto/detail/signed_entry.hpp>
-#include <peerkit/sim/insider.hpp>
+#include <support/sim/insider.hpp>
 
 #include "support.hpp"
 

@@ -3,7 +3,7 @@
 #include "support.hpp"
 
 #include <peerkit/node/key_rotation.hpp>
-#include <peerkit/wire/key_message.hpp>
+#include <peerkit/wire/detail/key_message.hpp>
 
 #include <doctest/doctest.h>
 

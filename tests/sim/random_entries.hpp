@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_SIM_RANDOM_ENTRIES_HPP
 #define PEERKIT_TESTS_SIM_RANDOM_ENTRIES_HPP
 
-#include <peerkit/sim/plan.hpp>
+#include <support/sim/plan.hpp>
 
 #include "checked_run.hpp"
 

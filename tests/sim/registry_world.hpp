@@ -4,7 +4,7 @@
 #define PEERKIT_TESTS_SIM_REGISTRY_WORLD_HPP
 
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/registry/registry_logic.hpp>
+#include <peerkit/registry_server/registry_logic.hpp>
 
 #include "support/registrants.hpp"
 #include "support/registry_disk.hpp"

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Scenario: an outsider records all members' datagrams and TCP connections, and replays them.
-#include <peerkit/sim/hosts.hpp>
+#include <support/sim/hosts.hpp>
 
 #include <doctest/doctest.h>
 

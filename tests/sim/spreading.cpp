@@ -2,8 +2,8 @@
 // Scenarios: news reaches everybody, each node repeats it a bounded number of times, and then is silent about it.
 #include "support.hpp"
 
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/envelope.hpp>
-#include <peerkit/wire/message.hpp>
 
 #include <doctest/doctest.h>
 

@@ -3,9 +3,9 @@
 #ifndef PEERKIT_TESTS_SIM_SWEEP_HPP
 #define PEERKIT_TESTS_SIM_SWEEP_HPP
 
-#include <peerkit/sim/insider.hpp>
-#include <peerkit/sim/plan.hpp>
-#include <peerkit/sim/shrink.hpp>
+#include <support/sim/insider.hpp>
+#include <support/sim/plan.hpp>
+#include <support/sim/shrink.hpp>
 
 #include <chrono>
 #include <cstddef>

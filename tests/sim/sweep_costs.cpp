@@ -2,7 +2,7 @@
 // The cost audit with peerkit's nodes: harmless faults pass, and costs that a test adds are reported.
 #include "sweep.hpp"
 
-#include <peerkit/sim/cost_audit.hpp>
+#include <support/sim/cost_audit.hpp>
 
 #include <doctest/doctest.h>
 

@@ -3,9 +3,9 @@
 #ifndef PEERKIT_TESTS_SUPPORT_DATA_CLUSTERS_HPP
 #define PEERKIT_TESTS_SUPPORT_DATA_CLUSTERS_HPP
 
-#include <peerkit/data/detail/partition/partitioned_machine.hpp>
-#include <peerkit/data/detail/replica/replicated_machine.hpp>
-#include <peerkit/net/node_timer.hpp>
+#include <peerkit/data/maps/partition/partitioned_machine.hpp>
+#include <peerkit/data/maps/replica/replicated_machine.hpp>
+#include <peerkit/io/node_timer.hpp>
 #include <peerkit/net/or_throw.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/pubsub.hpp>

@@ -4,7 +4,7 @@
 #define PEERKIT_TESTS_SUPPORT_DEFAULT_WORLD_HPP
 
 #include <peerkit/sim/default_world.hpp>
-#include <peerkit/sim/insider.hpp>
+#include <support/sim/insider.hpp>
 
 extern template class peerkit::gossip::engine<peerkit::sim::default_policies>;
 extern template class peerkit::node::node_logic<peerkit::sim::default_policies>;

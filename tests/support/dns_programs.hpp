@@ -3,8 +3,8 @@
 #ifndef PEERKIT_TESTS_SUPPORT_DNS_PROGRAMS_HPP
 #define PEERKIT_TESTS_SUPPORT_DNS_PROGRAMS_HPP
 
-#include <peerkit/net/detail/discovery/child_process.hpp>
-#include <peerkit/net/system.hpp>
+#include <peerkit/io/detail/child_process.hpp>
+#include <peerkit/io/detail/system.hpp>
 
 #include <netinet/in.h>
 #include <pwd.h>

@@ -5,9 +5,9 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/ip_address.hpp>
-#include <peerkit/wire/dns_message.hpp>
-#include <peerkit/wire/dns_name.hpp>
-#include <peerkit/wire/dns_writer.hpp>
+#include <peerkit/wire/detail/dns_message.hpp>
+#include <peerkit/wire/detail/dns_name.hpp>
+#include <peerkit/wire/detail/dns_writer.hpp>
 
 #include <doctest/doctest.h>
 

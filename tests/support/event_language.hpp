@@ -5,7 +5,7 @@
 
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/membership/member_state.hpp>
+#include <peerkit/gossip/member_state.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -3,8 +3,8 @@
 #ifndef PEERKIT_TESTS_SUPPORT_GOLDEN_MESSAGE_HPP
 #define PEERKIT_TESTS_SUPPORT_GOLDEN_MESSAGE_HPP
 
-#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 
 #include <doctest/doctest.h>
 

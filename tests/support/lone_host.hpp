@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_SUPPORT_LONE_HOST_HPP
 #define PEERKIT_TESTS_SUPPORT_LONE_HOST_HPP
 
-#include <peerkit/core/byte_sink.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/data/detail/group.hpp>

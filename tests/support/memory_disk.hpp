@@ -3,9 +3,9 @@
 #ifndef PEERKIT_TESTS_SUPPORT_MEMORY_DISK_HPP
 #define PEERKIT_TESTS_SUPPORT_MEMORY_DISK_HPP
 
-#include <peerkit/data/detail/replica/map_store.hpp>
-#include <peerkit/data/detail/storage/map_loader.hpp>
-#include <peerkit/data/detail/storage/map_log.hpp>
+#include <peerkit/data/maps/replica/map_store.hpp>
+#include <peerkit/data/maps/storage/map_loader.hpp>
+#include <peerkit/data/maps/storage/map_log.hpp>
 
 #include <algorithm>
 #include <cstddef>

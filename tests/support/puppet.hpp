@@ -7,15 +7,15 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/frame.hpp>
 #include <peerkit/crypto/pairing.hpp>
-#include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/gossip/detail/connections/stream_session.hpp>
+#include <peerkit/gossip/connections/stream_session.hpp>
 #include <peerkit/gossip/outbox.hpp>
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/envelope.hpp>
-#include <peerkit/wire/message.hpp>
 
 #include <algorithm>
 #include <array>

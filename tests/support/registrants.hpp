@@ -6,11 +6,11 @@
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/limits.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/registry/detail/admission.hpp>
 #include <peerkit/registry/node_row.hpp>
 #include <peerkit/registry/request.hpp>
+#include <peerkit/registry_server/detail/admission.hpp>
 
 #include <array>
 #include <cstddef>

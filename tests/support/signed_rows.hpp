@@ -7,8 +7,8 @@
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/network_id.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/registry/node_row.hpp>
 
 #include <array>

@@ -3,8 +3,8 @@
 #ifndef PEERKIT_TESTS_SUPPORT_STORED_HPP
 #define PEERKIT_TESTS_SUPPORT_STORED_HPP
 
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/store/stored_state.hpp>
 
 #include <cstddef>

@@ -6,7 +6,7 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/key_ring.hpp>
-#include <peerkit/gossip/detail/connections/stream_session.hpp>
+#include <peerkit/gossip/connections/stream_session.hpp>
 #include <peerkit/gossip/engine.hpp>
 #include <peerkit/gossip/policies.hpp>
 

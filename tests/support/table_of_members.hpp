@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_SUPPORT_TABLE_OF_MEMBERS_HPP
 #define PEERKIT_TESTS_SUPPORT_TABLE_OF_MEMBERS_HPP
 
-#include <peerkit/membership/member_table.hpp>
+#include <peerkit/gossip/member_table.hpp>
 
 #include <cstdint>
 #include <vector>

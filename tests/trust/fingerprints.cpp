@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Two different records of one member that were signed with the same nonce.
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/identity.hpp>
-#include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/membership/member_table.hpp>
+#include <peerkit/gossip/member_table.hpp>
 
 #include <doctest/doctest.h>
 

@@ -6,13 +6,13 @@
 
 #include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/discovery/with_timeout.hpp>
-#include <peerkit/net/any_resolver.hpp>
-#include <peerkit/net/cancellation.hpp>
+#include <peerkit/io/any_resolver.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/system_resolver.hpp>
+#include <peerkit/io/interfaces.hpp>
 #include <peerkit/net/discovery_driver.hpp>
-#include <peerkit/net/interfaces.hpp>
 #include <peerkit/net/mdns.hpp>
 #include <peerkit/net/node.hpp>
-#include <peerkit/net/system_resolver.hpp>
 #include <peerkit/registry/make_strategy.hpp>
 #ifdef PEERKIT_DISCOVER_HAS_DNS
 #    include <peerkit/net/cares_resolver.hpp>

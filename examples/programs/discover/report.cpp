@@ -5,8 +5,8 @@
 #include <array>
 #include <chrono>
 #include <cstdio>
+#include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/json_writer.hpp>
 #include <string_view>
 #include <variant>
 

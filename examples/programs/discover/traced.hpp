@@ -7,8 +7,8 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/discovery/candidate.hpp>
+#include <peerkit/discovery/detail/nested.hpp>
 #include <peerkit/discovery/effect.hpp>
-#include <peerkit/discovery/nested.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <cstddef>

@@ -3,7 +3,7 @@
 #ifndef PEERKIT_PROCESS_ORPHAN_COLLECTOR_HPP
 #define PEERKIT_PROCESS_ORPHAN_COLLECTOR_HPP
 
-#include <peerkit/net/command.hpp>
+#include <peerkit/io/detail/command.hpp>
 
 #include <asio/io_context.hpp>
 #include <asio/steady_timer.hpp>

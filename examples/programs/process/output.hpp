@@ -4,7 +4,7 @@
 #define PEERKIT_PROCESS_OUTPUT_HPP
 
 #include <peerkit/core/explain.hpp>
-#include <peerkit/net/system.hpp>
+#include <peerkit/io/detail/system.hpp>
 
 #if defined(_WIN32)
 #    include <io.h>

@@ -3,7 +3,7 @@
 #ifndef PEERKIT_PROCESS_SYSTEM_HPP
 #define PEERKIT_PROCESS_SYSTEM_HPP
 
-#include <peerkit/core/utf8.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/sys/file.hpp>
 #include <peerkit/sys/process.hpp>
 

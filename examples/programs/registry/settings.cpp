@@ -2,11 +2,11 @@
 // The flags, and what they mean together.
 #include "settings.hpp"
 
-#include <peerkit/core/file_access.hpp>
+#include <peerkit/core/detail/file_access.hpp>
 #include <peerkit/crypto/network_name.hpp>
 #include <peerkit/crypto/sodium.hpp>
-#include <peerkit/net/convert.hpp>
-#include <peerkit/net/pem_file.hpp>
+#include <peerkit/http/detail/pem_file.hpp>
+#include <peerkit/io/detail/convert.hpp>
 #include <peerkit/sys/file.hpp>
 
 #include <asio/io_context.hpp>

@@ -3,8 +3,8 @@
 #include "storage.hpp"
 
 #ifdef PEERKIT_REGISTRY_HAS_SQLITE
-#    include <peerkit/store/registry_database.hpp>
-#    include <peerkit/store/registry_snapshot.hpp>
+#    include <peerkit/registry_server/disk/registry_database.hpp>
+#    include <peerkit/registry_server/disk/registry_snapshot.hpp>
 #endif
 
 #include <cstddef>

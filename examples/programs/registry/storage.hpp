@@ -5,8 +5,8 @@
 
 #include "settings.hpp"
 
-#include <peerkit/net/registry_journal.hpp>
 #include <peerkit/registry/change.hpp>
+#include <peerkit/registry_server/io/registry_journal.hpp>
 
 namespace registry_program {
 

@@ -2,9 +2,9 @@
 // Cutting words, and writing --help.
 #include "command_line.hpp"
 
+#include <peerkit/core/detail/flag_text.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/flag_text.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <process/system.hpp>

@@ -4,8 +4,8 @@
 
 #include "text.hpp"
 
-#include <peerkit/core/file_access.hpp>
-#include <peerkit/core/utf8.hpp>
+#include <peerkit/core/detail/file_access.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 
 #include <process/system.hpp>
 

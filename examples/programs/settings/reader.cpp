@@ -2,10 +2,10 @@
 // Reading values from flags, variables and files.
 #include "reader.hpp"
 
-#include <peerkit/core/endpoint_hint.hpp>
+#include <peerkit/core/detail/endpoint_hint.hpp>
+#include <peerkit/core/detail/flag_text.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/flag_text.hpp>
-#include <peerkit/core/utf8.hpp>
 
 #include <algorithm>
 #include <array>

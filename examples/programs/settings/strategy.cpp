@@ -5,7 +5,7 @@
 #include "file.hpp"
 #include "text.hpp"
 
-#include <peerkit/net/pem_file.hpp>
+#include <peerkit/http/detail/pem_file.hpp>
 #include <peerkit/registry/make_strategy.hpp>
 #ifdef PEERKIT_SETTINGS_HAS_YAML
 #    include <peerkit/discovery/peers_yaml.hpp>

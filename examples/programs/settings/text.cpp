@@ -2,9 +2,9 @@
 // Reading text as people type it.
 #include "text.hpp"
 
+#include <peerkit/core/detail/flag_text.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/flag_text.hpp>
-#include <peerkit/core/utf8.hpp>
 
 #include <algorithm>
 #include <array>

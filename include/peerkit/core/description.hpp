@@ -167,7 +167,7 @@ struct description {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/description.ipp>
+#    include <peerkit/core/detail/description.ipp>
 #endif
 
 #endif

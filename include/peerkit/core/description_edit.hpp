@@ -74,7 +74,7 @@ PEERKIT_BEGIN_NAMESPACE
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/description_edit.ipp>
+#    include <peerkit/core/detail/description_edit.ipp>
 #endif
 
 #endif

@@ -69,7 +69,7 @@ PEERKIT_DECL std::string describe(error_detail what, std::uint64_t number);
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/error_detail.ipp>
+#    include <peerkit/core/detail/error_detail.ipp>
 #endif
 
 #endif

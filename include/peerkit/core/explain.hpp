@@ -3,10 +3,10 @@
 #ifndef PEERKIT_CORE_EXPLAIN_HPP
 #define PEERKIT_CORE_EXPLAIN_HPP
 
+#include <peerkit/core/detail/endpoint_hint.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/endpoint.hpp>
-#include <peerkit/core/endpoint_hint.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <cstddef>
@@ -68,7 +68,7 @@ PEERKIT_BEGIN_NAMESPACE
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/explain.ipp>
+#    include <peerkit/core/detail/explain.ipp>
 #endif
 
 #endif

@@ -119,7 +119,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/label_filter.ipp>
+#    include <peerkit/core/detail/label_filter.ipp>
 #endif
 
 #endif

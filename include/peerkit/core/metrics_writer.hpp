@@ -88,7 +88,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/metrics_writer.ipp>
+#    include <peerkit/core/detail/metrics_writer.ipp>
 #endif
 
 #endif

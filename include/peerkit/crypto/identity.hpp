@@ -5,7 +5,7 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/signing.hpp>
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/detail/config.hpp>
@@ -75,7 +75,7 @@ static_assert(sizeof(signature) == crypto_sign_BYTES && node_id::size == crypto_
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/identity.ipp>
+#    include <peerkit/crypto/detail/identity.ipp>
 #endif
 
 #endif

@@ -6,11 +6,11 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/crypto/detail/noise.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/network_key.hpp>
 #include <peerkit/crypto/network_keys.hpp>
 #include <peerkit/crypto/pairing.hpp>
 #include <peerkit/crypto/sealing.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
 #include <peerkit/crypto/stream_keys.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -157,7 +157,7 @@ static_assert(crypto_aead_xchacha20poly1305_ietf_ABYTES == wire::envelope::tail)
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/key_ring.ipp>
+#    include <peerkit/crypto/detail/key_ring.ipp>
 #endif
 
 #endif

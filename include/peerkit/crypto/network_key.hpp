@@ -4,8 +4,8 @@
 #define PEERKIT_CRYPTO_NETWORK_KEY_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/utf8.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
+#include <peerkit/core/detail/utf8.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -111,7 +111,7 @@ static_assert(crypto_kdf_CONTEXTBYTES == 8);
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/network_key.ipp>
+#    include <peerkit/crypto/detail/network_key.ipp>
 #endif
 
 #endif

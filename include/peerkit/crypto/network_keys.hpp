@@ -4,8 +4,8 @@
 #define PEERKIT_CRYPTO_NETWORK_KEYS_HPP
 
 #include <peerkit/core/error.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/network_key.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <array>
@@ -46,7 +46,7 @@ struct network_keys {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/network_keys.ipp>
+#    include <peerkit/crypto/detail/network_keys.ipp>
 #endif
 
 #endif

@@ -5,8 +5,8 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/network_id.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/sealing.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/detail/config.hpp>
 

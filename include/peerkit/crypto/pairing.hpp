@@ -9,11 +9,11 @@
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rng.hpp>
-#include <peerkit/crypto/frame.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/sealing.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
 #include <peerkit/wire/envelope.hpp>
-#include <peerkit/wire/record_block.hpp>
 
 #include <array>
 #include <concepts>

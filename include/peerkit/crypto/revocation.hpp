@@ -9,10 +9,10 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/crypto/signed_record.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/signing.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/wire/record_block.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
 
 #include <array>
 #include <cstddef>

@@ -4,7 +4,7 @@
 #define PEERKIT_CRYPTO_SECURE_RNG_HPP
 
 #include <peerkit/core/rng.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/detail/config.hpp>
 

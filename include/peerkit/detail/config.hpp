@@ -48,7 +48,7 @@
 #    define PEERKIT_NO_UNIQUE_ADDRESS [[no_unique_address]]
 #endif
 
-/// Stands in front of every function whose body is in a file `impl/*.ipp`. By default each source file compiles the
+/// Stands in front of every function whose body is in an `.ipp` file. By default each source file compiles the
 /// bodies it uses. With `PEERKIT_COMPILED` it sees declarations only, and the CMake targets, or `peerkit/src.hpp`,
 /// compile the bodies once.
 #ifdef PEERKIT_COMPILED

@@ -5,7 +5,7 @@
 
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
-#include <peerkit/discovery/nested.hpp>
+#include <peerkit/discovery/detail/nested.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <utility>

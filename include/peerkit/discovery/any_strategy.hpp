@@ -174,7 +174,7 @@ static_assert(check_strategy<any_strategy>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/any_strategy.ipp>
+#    include <peerkit/discovery/detail/any_strategy.ipp>
 #endif
 
 #endif

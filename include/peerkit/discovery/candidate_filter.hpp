@@ -86,7 +86,7 @@ PEERKIT_DECL std::size_t merge_duplicates(std::vector<candidate>& found);
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/candidate_filter.ipp>
+#    include <peerkit/discovery/detail/candidate_filter.ipp>
 #endif
 
 #endif

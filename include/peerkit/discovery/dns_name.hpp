@@ -94,7 +94,7 @@ static_assert(check_strategy<dns_name>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/dns_name.ipp>
+#    include <peerkit/discovery/detail/dns_name.ipp>
 #endif
 
 #endif

@@ -144,7 +144,7 @@ static_assert(check_strategy<dns_pattern>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/dns_pattern.ipp>
+#    include <peerkit/discovery/detail/dns_pattern.ipp>
 #endif
 
 #endif

@@ -162,7 +162,7 @@ static_assert(check_strategy<dns_service>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/dns_service.ipp>
+#    include <peerkit/discovery/detail/dns_service.ipp>
 #endif
 
 #endif

@@ -4,7 +4,7 @@
 #define PEERKIT_DISCOVERY_FIRST_OF_HPP
 
 #include <peerkit/detail/config.hpp>
-#include <peerkit/discovery/nested.hpp>
+#include <peerkit/discovery/detail/nested.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <utility>

@@ -8,8 +8,8 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
+#include <peerkit/discovery/detail/nested.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/discovery/nested.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <algorithm>

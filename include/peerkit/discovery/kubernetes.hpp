@@ -102,7 +102,7 @@ static_assert(check_strategy<kubernetes>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/kubernetes.ipp>
+#    include <peerkit/discovery/detail/kubernetes.ipp>
 #endif
 
 #endif

@@ -56,7 +56,7 @@ namespace discovery {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/make_strategy.ipp>
+#    include <peerkit/discovery/detail/make_strategy.ipp>
 #endif
 
 #endif

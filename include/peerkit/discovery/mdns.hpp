@@ -13,9 +13,9 @@
 #include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/discovery/mdns_protocol.hpp>
+#include <peerkit/discovery/mdns/mdns_protocol.hpp>
 #include <peerkit/discovery/strategy.hpp>
-#include <peerkit/wire/dns_name.hpp>
+#include <peerkit/wire/detail/dns_name.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -112,7 +112,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/mdns.ipp>
+#    include <peerkit/discovery/detail/mdns.ipp>
 #endif
 
 #endif

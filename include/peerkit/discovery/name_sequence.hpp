@@ -123,7 +123,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/name_sequence.ipp>
+#    include <peerkit/discovery/detail/name_sequence.ipp>
 #endif
 
 #endif

@@ -100,7 +100,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/peers_command.ipp>
+#    include <peerkit/discovery/detail/peers_command.ipp>
 #endif
 
 #endif

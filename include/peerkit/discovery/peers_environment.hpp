@@ -81,7 +81,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/peers_environment.ipp>
+#    include <peerkit/discovery/detail/peers_environment.ipp>
 #endif
 
 #endif

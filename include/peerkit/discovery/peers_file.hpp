@@ -94,7 +94,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/peers_file.ipp>
+#    include <peerkit/discovery/detail/peers_file.ipp>
 #endif
 
 #endif

@@ -41,7 +41,7 @@ inline constexpr yaml_reader libyaml = &detail::read_yaml_peers;
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/peers_yaml.ipp>
+#    include <peerkit/discovery/detail/peers_yaml.ipp>
 #endif
 
 #endif

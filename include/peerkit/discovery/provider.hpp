@@ -91,7 +91,7 @@ struct provider_limits {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/provider.ipp>
+#    include <peerkit/discovery/detail/provider.ipp>
 #endif
 
 #endif

@@ -4,10 +4,10 @@
 #define PEERKIT_DISCOVERY_PROVIDER_SCHEMA_HPP
 
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/command_words.hpp>
 #include <peerkit/core/detail/ascii.hpp>
+#include <peerkit/core/detail/command_words.hpp>
+#include <peerkit/core/detail/flag_text.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/flag_text.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/provider.hpp>
@@ -166,7 +166,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/provider_schema.ipp>
+#    include <peerkit/discovery/detail/provider_schema.ipp>
 #endif
 
 #endif

@@ -12,13 +12,13 @@
 #include <peerkit/discovery/all_of.hpp>
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
+#include <peerkit/discovery/detail/nested.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/filtered.hpp>
 #include <peerkit/discovery/first_of.hpp>
 #include <peerkit/discovery/keep_last_good.hpp>
 #include <peerkit/discovery/name_pattern.hpp>
-#include <peerkit/discovery/nested.hpp>
-#include <peerkit/discovery/peers_text.hpp>
 #include <peerkit/discovery/provider.hpp>
 #include <peerkit/discovery/provider_schema.hpp>
 #include <peerkit/discovery/with_retry.hpp>
@@ -148,7 +148,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/provider_table.ipp>
+#    include <peerkit/discovery/detail/provider_table.ipp>
 #endif
 
 #endif

@@ -11,8 +11,8 @@
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/detail/entry_lookup.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/discovery/peers_text.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <chrono>
@@ -98,7 +98,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/static_list.ipp>
+#    include <peerkit/discovery/detail/static_list.ipp>
 #endif
 
 #endif

@@ -332,7 +332,7 @@ consteval bool check_strategy() {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/strategy.ipp>
+#    include <peerkit/discovery/detail/strategy.ipp>
 #endif
 
 #endif

@@ -189,7 +189,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/tailscale.ipp>
+#    include <peerkit/discovery/detail/tailscale.ipp>
 #endif
 
 #endif

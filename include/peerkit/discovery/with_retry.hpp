@@ -7,8 +7,8 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/discovery/detail/nested.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/discovery/nested.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <algorithm>

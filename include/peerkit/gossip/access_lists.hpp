@@ -63,7 +63,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/access_lists.ipp>
+#    include <peerkit/gossip/detail/access_lists.ipp>
 #endif
 
 #endif

@@ -6,7 +6,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/derived_policy.hpp>
-#include <peerkit/membership/member_table.hpp>
+#include <peerkit/gossip/member_table.hpp>
 
 #include <bit>
 #include <concepts>

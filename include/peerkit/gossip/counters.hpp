@@ -4,8 +4,8 @@
 #define PEERKIT_GOSSIP_COUNTERS_HPP
 
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/round_trip_counts.hpp>
 #include <peerkit/gossip/error.hpp>
-#include <peerkit/gossip/round_trip_counts.hpp>
 
 #include <array>
 #include <cstddef>

@@ -7,8 +7,8 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/derived_policy.hpp>
+#include <peerkit/gossip/suspicion.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/membership/suspicion.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <algorithm>

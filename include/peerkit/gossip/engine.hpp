@@ -8,9 +8,9 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/crypto/challenge.hpp>
+#include <peerkit/crypto/detail/challenge.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/error.hpp>
-#include <peerkit/crypto/frame.hpp>
 #include <peerkit/crypto/pairing.hpp>
 #include <peerkit/crypto/sealing.hpp>
 #include <peerkit/crypto/signing.hpp>
@@ -18,19 +18,19 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/announcement_handler.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
+#include <peerkit/gossip/connections/compressor.hpp>
 #include <peerkit/gossip/counters.hpp>
-#include <peerkit/gossip/detail/connections/compressor.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/detail/policy_recorder.hpp>
 #include <peerkit/gossip/detector.hpp>
 #include <peerkit/gossip/engine_core.hpp>
+#include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/peer_selection.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
+#include <peerkit/gossip/suspicion.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/membership/suspicion.hpp>
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/record.hpp>
 

@@ -13,25 +13,25 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/access_lists.hpp>
 #include <peerkit/gossip/contact_error.hpp>
-#include <peerkit/gossip/contact_notes.hpp>
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
-#include <peerkit/gossip/detail/dissemination/push_pull.hpp>
+#include <peerkit/gossip/detail/contact_notes.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
-#include <peerkit/gossip/detail/nat/address_conflicts.hpp>
+#include <peerkit/gossip/dissemination/push_pull.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/explanation.hpp>
 #include <peerkit/gossip/member_query.hpp>
+#include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/member_view.hpp>
+#include <peerkit/gossip/members/address_book.hpp>
+#include <peerkit/gossip/members/eviction.hpp>
+#include <peerkit/gossip/members/forgotten.hpp>
+#include <peerkit/gossip/nat/address_conflicts.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/membership/detail/address_book.hpp>
-#include <peerkit/membership/detail/eviction.hpp>
-#include <peerkit/membership/detail/forgotten.hpp>
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/wire/entry.hpp>
+#include <peerkit/wire/detail/entry.hpp>
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/envelope.hpp>
-#include <peerkit/wire/message.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <array>
@@ -443,7 +443,7 @@ private:
         return !updates_.empty() || entries_.store().queued() != 0;
     }
 
-    // impl/engine_packets.ipp
+    // detail/engine_packets.ipp
     [[nodiscard, gnu::always_inline]] inline short_id on_paired_datagram(wire::envelope const& head, byte_span bytes,
                                                                          ip_endpoint const& from);
     [[nodiscard]] static bool is_overtaken(crypto::replay_verdict verdict, member const& sender,
@@ -471,7 +471,7 @@ private:
     PEERKIT_DECL void rewind_replay_window(member& sender, std::uint64_t session, std::uint64_t counter,
                                            std::uint64_t counter_before) noexcept;
 
-    // impl/connections/engine_first_contact.ipp
+    // connections/engine_first_contact.ipp
     struct hello_packet;
     [[nodiscard]] PEERKIT_DECL short_id on_unpaired_datagram(byte_span bytes, ip_endpoint const& from);
     PEERKIT_DECL void on_hello(hello_packet const& message, wire::envelope const& head, byte_view frame,
@@ -491,7 +491,7 @@ private:
     [[nodiscard]] PEERKIT_DECL bool is_stale_record(byte_view record) const noexcept;
     PEERKIT_DECL void count_undecryptable(error const& why, byte_view frame, ip_endpoint const& from) noexcept;
 
-    // impl/engine_members.ipp
+    // detail/engine_members.ipp
     PEERKIT_DECL void on_new_record(byte_view bytes, origin const& from, reply& answer);
     PEERKIT_DECL void on_record(byte_view bytes, origin const& from, reply& answer);
     [[nodiscard]] PEERKIT_DECL bool trustworthy(wire::record_view const& record, origin const& from, reply& answer,
@@ -514,7 +514,7 @@ private:
     [[nodiscard]] PEERKIT_DECL slot name_holder(wire::record_view const& record, slot own) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool claim_name(wire::record_view const& record, slot own);
 
-    // impl/engine_verdicts.ipp
+    // detail/engine_verdicts.ipp
     PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
     PEERKIT_DECL void force_out(slot at);
     /// Call for each fresh, authenticated packet. `sender` may be `no_slot`.
@@ -522,7 +522,7 @@ private:
     PEERKIT_DECL void on_known_record(slot at, bool in_exchange, bool as_dead);
     PEERKIT_DECL void withdraw_verdict(slot at);
 
-    // impl/engine_rollback.ipp
+    // detail/engine_rollback.ipp
     /// Whether to answer a frame with `seen`. Reordering is the usual cause, so the reports are rate limited.
     [[nodiscard]] bool is_worth_reporting(member const& sender, std::uint64_t counter) const noexcept {
         return now() >= next_seen_report_ && counter < sender.window.highest;
@@ -534,7 +534,7 @@ private:
     /// Switches to the chosen session, if there is one. Needs an outbox.
     PEERKIT_DECL void renew_session();
 
-    // impl/nat/engine_addresses.ipp
+    // nat/engine_addresses.ipp
     /// Suspects the member whose addresses `newcomer` has taken over. It has failed, or will refute from a new address.
     PEERKIT_DECL void suspect_displaced(slot newcomer, origin const& from);
     /// An endpoint that two members announce is used for neither, unless the member has responded there.
@@ -548,7 +548,7 @@ private:
     /// A TCP probe reached the wrong node: continues at the target's next address.
     PEERKIT_DECL void on_ack_from_other_node(probe& p, origin const& from);
 
-    // impl/nat/engine_relayed.ipp
+    // nat/engine_relayed.ipp
     /// Handles a validated packet that starts with `relayed`: forwards it, or opens the inner frame if it is ours.
     [[gnu::noinline]] PEERKIT_DECL void on_relayed(byte_span packet, origin const& from);
     /// Asks the relay to splice the connection, which then restarts with a handshake with the member beyond.
@@ -558,7 +558,7 @@ private:
     /// Handles a `connect` frame. Returns true if the connection has left `connection_table`.
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
 
-    // impl/engine_access.ipp
+    // detail/engine_access.ipp
     static constexpr duration prune_interval = std::chrono::seconds{1}; ///< between sweeps while a row is pruned
     PEERKIT_DECL void mark_pruned(slot at);
     PEERKIT_DECL void sweep_pruned(slot at);
@@ -582,7 +582,7 @@ private:
     [[nodiscard]] PEERKIT_DECL std::span<short_id const> admitted_accusers(
         wire::message const& m, std::array<short_id, limits::accusers>& kept) const noexcept;
 
-    // impl/connections/engine_streams.ipp
+    // connections/engine_streams.ipp
     PEERKIT_DECL void dial_next_address(stream_state const& failed);
     PEERKIT_DECL void on_established(stream_state& s);
     [[nodiscard]] PEERKIT_DECL bool apply_stream_message(stream_id id, wire::message const& m, bool as_dead,
@@ -603,11 +603,11 @@ private:
     PEERKIT_DECL void refuse_older_release(stream_state const& s, detail::stream_session::peer const& peer);
     [[nodiscard]] PEERKIT_DECL bool dial_with_other_key(stream_state const& refused);
 
-    // impl/engine_running.ipp
+    // detail/engine_running.ipp
     [[nodiscard]] PEERKIT_DECL static result<void> check_addresses(description const& self) noexcept;
     PEERKIT_DECL void tick_tombstones();
 
-    // impl/engine_api.ipp
+    // detail/engine_api.ipp
     [[nodiscard]] PEERKIT_DECL result<request_id> send_request(detail::request_client::kind type, node_id const& to,
                                                                std::string_view topic, byte_view payload,
                                                                duration timeout);
@@ -643,7 +643,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/engine_core.ipp>
+#    include <peerkit/gossip/detail/engine_core.ipp>
 #endif
 
 #endif

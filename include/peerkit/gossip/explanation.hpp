@@ -9,9 +9,9 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/member_state.hpp>
+#include <peerkit/gossip/members/round_trip.hpp>
 #include <peerkit/gossip/path.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/membership/round_trip.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -107,7 +107,7 @@ namespace detail {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/explanation.ipp>
+#    include <peerkit/gossip/detail/explanation.ipp>
 #endif
 
 #endif

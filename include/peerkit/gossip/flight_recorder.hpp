@@ -3,14 +3,14 @@
 #ifndef PEERKIT_GOSSIP_FLIGHT_RECORDER_HPP
 #define PEERKIT_GOSSIP_FLIGHT_RECORDER_HPP
 
-#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/output_digest.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/gossip/output_digest.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 
 #include <algorithm>
@@ -157,7 +157,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/flight_recorder.ipp>
+#    include <peerkit/gossip/detail/flight_recorder.ipp>
 #endif
 
 #endif

@@ -6,12 +6,12 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/name_list.hpp>
 #include <peerkit/core/label_filter.hpp>
-#include <peerkit/core/name_list.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/member_view.hpp>
-#include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <algorithm>
@@ -206,7 +206,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/member_query.ipp>
+#    include <peerkit/gossip/detail/member_query.ipp>
 #endif
 
 #endif

@@ -8,13 +8,13 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/membership/detail/address_book.hpp>
-#include <peerkit/membership/detail/contact_log.hpp>
-#include <peerkit/membership/detail/entry_store.hpp>
-#include <peerkit/membership/detail/return_paths.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/membership/round_trip.hpp>
+#include <peerkit/gossip/member_state.hpp>
+#include <peerkit/gossip/member_table.hpp>
+#include <peerkit/gossip/members/address_book.hpp>
+#include <peerkit/gossip/members/contact_log.hpp>
+#include <peerkit/gossip/members/entry_store.hpp>
+#include <peerkit/gossip/members/return_paths.hpp>
+#include <peerkit/gossip/members/round_trip.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <cstdint>

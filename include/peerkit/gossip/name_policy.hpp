@@ -5,9 +5,9 @@
 
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/membership/detail/slot_index.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/membership/member_table.hpp>
+#include <peerkit/gossip/member_state.hpp>
+#include <peerkit/gossip/member_table.hpp>
+#include <peerkit/gossip/members/slot_index.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <cstdint>

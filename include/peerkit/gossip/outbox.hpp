@@ -9,7 +9,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/membership/detail/plain_vector.hpp>
+#include <peerkit/gossip/members/plain_vector.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -153,7 +153,7 @@ inline void outbox::commit(action_kind kind, ip_endpoint const& to, stream_id st
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/outbox.ipp>
+#    include <peerkit/gossip/detail/outbox.ipp>
 #endif
 
 #endif

@@ -7,7 +7,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
-#include <peerkit/wire/user_message.hpp>
+#include <peerkit/wire/detail/user_message.hpp>
 
 #include <algorithm>
 #include <array>

@@ -5,9 +5,9 @@
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/io/tasks.hpp>
-#include <peerkit/net/detail/node/completion.hpp>
-#include <peerkit/net/error.hpp>
+#include <peerkit/io/detail/tasks.hpp>
+#include <peerkit/io/error.hpp>
+#include <peerkit/node/io/completion.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/dispatch.hpp>

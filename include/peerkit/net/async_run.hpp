@@ -5,8 +5,8 @@
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/node/completion.hpp>
-#include <peerkit/net/detail/node/coroutine_operation.hpp>
+#include <peerkit/node/io/completion.hpp>
+#include <peerkit/node/io/coroutine_operation.hpp>
 
 #include <asio/any_io_executor.hpp>
 

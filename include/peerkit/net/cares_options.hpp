@@ -88,7 +88,7 @@ struct name_server {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/discovery/cares_options.ipp>
+#    include <peerkit/discovery/io/cares_options.ipp>
 #endif
 
 #endif

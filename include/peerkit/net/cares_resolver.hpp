@@ -11,13 +11,13 @@
 #include <peerkit/discovery/detail/name_server_reply.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/net/cancellation.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/system.hpp>
+#include <peerkit/io/resolver.hpp>
 #include <peerkit/net/cares_options.hpp>
-#include <peerkit/net/resolver.hpp>
-#include <peerkit/net/system.hpp>
 #include <peerkit/sys/socket.hpp>
-#include <peerkit/wire/dns_message.hpp>
-#include <peerkit/wire/dns_name.hpp>
+#include <peerkit/wire/detail/dns_message.hpp>
+#include <peerkit/wire/detail/dns_name.hpp>
 
 #include <ares.h>
 #include <asio/any_io_executor.hpp>
@@ -120,7 +120,7 @@ static_assert(check_resolver<cares_resolver>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/discovery/cares_resolver.ipp>
+#    include <peerkit/discovery/io/cares_resolver.ipp>
 #endif
 
 #endif

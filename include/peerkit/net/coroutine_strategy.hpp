@@ -14,10 +14,10 @@
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/convert.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/convert.hpp>
+#include <peerkit/io/detail/system.hpp>
 #include <peerkit/net/discovery_driver.hpp>
-#include <peerkit/net/system.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/bind_cancellation_slot.hpp>

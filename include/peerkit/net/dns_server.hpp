@@ -7,15 +7,15 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/convert.hpp>
-#include <peerkit/net/detail/io/interface_monitor.hpp>
-#include <peerkit/net/detail/io/port_pair.hpp>
-#include <peerkit/net/detail/io/tasks.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/convert.hpp>
+#include <peerkit/io/detail/interface_monitor.hpp>
+#include <peerkit/io/detail/port_pair.hpp>
+#include <peerkit/io/detail/system.hpp>
+#include <peerkit/io/detail/tasks.hpp>
+#include <peerkit/io/interfaces.hpp>
 #include <peerkit/net/health_checks.hpp>
-#include <peerkit/net/interfaces.hpp>
 #include <peerkit/net/node_base.hpp>
-#include <peerkit/net/system.hpp>
 #include <peerkit/node/dns_zone.hpp>
 
 #include <asio/any_io_executor.hpp>

@@ -7,8 +7,8 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/io/coroutine_handler.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/coroutine_handler.hpp>
 
 #include <algorithm>
 #include <cstddef>

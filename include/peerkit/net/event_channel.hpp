@@ -5,11 +5,11 @@
 
 #include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/event_queue.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/gossip/event_queue.hpp>
 #include <peerkit/gossip/member_changes.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/convert.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/convert.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/co_spawn.hpp>
@@ -71,7 +71,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/event_channel.ipp>
+#    include <peerkit/node/io/event_channel.ipp>
 #endif
 
 #endif

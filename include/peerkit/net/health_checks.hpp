@@ -8,12 +8,12 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/any_resolver.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/services/check_schedule.hpp>
+#include <peerkit/io/any_resolver.hpp>
+#include <peerkit/io/cancellation.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/service_check.hpp>
 #include <peerkit/net/subscription.hpp>
+#include <peerkit/services/io/check_schedule.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -165,7 +165,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/services/health_checks.ipp>
+#    include <peerkit/services/io/health_checks.ipp>
 #endif
 
 #endif

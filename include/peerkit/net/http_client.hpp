@@ -5,10 +5,10 @@
 
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/effect.hpp>
-#include <peerkit/net/any_http_client.hpp>
-#include <peerkit/net/any_resolver.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/system_resolver.hpp>
+#include <peerkit/http/any_http_client.hpp>
+#include <peerkit/io/any_resolver.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/system_resolver.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -87,7 +87,7 @@ static_assert(check_http_client<http_client>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/http/http_client.ipp>
+#    include <peerkit/http/detail/http_client.ipp>
 #endif
 
 #endif

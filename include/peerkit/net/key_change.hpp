@@ -9,7 +9,7 @@
 #include <peerkit/crypto/network_keys.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_view.hpp>
-#include <peerkit/net/detail/io/braced.hpp>
+#include <peerkit/io/detail/braced.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/node/key_rotation.hpp>
 
@@ -86,7 +86,7 @@ template <std::convertible_to<key_change_options> Options = detail::braced<key_c
 PEERKIT_END_NAMESPACE
 
 #if !defined(PEERKIT_COMPILED) && !defined(PEERKIT_SEPARATE_COMPILATION)
-#    include <peerkit/net/impl/node/key_change.ipp>
+#    include <peerkit/node/io/key_change.ipp>
 #endif
 
 #endif

@@ -9,7 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/effect.hpp>
-#include <peerkit/net/cancellation.hpp>
+#include <peerkit/io/cancellation.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>

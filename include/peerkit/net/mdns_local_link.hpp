@@ -11,7 +11,7 @@
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/mdns.hpp>
-#include <peerkit/net/cancellation.hpp>
+#include <peerkit/io/cancellation.hpp>
 #include <peerkit/net/local_link.hpp>
 #include <peerkit/net/mdns.hpp>
 
@@ -85,7 +85,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/discovery/mdns_local_link.ipp>
+#    include <peerkit/discovery/io/mdns_local_link.ipp>
 #endif
 
 #endif

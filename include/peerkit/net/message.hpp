@@ -12,10 +12,10 @@
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/topics.hpp>
-#include <peerkit/net/detail/io/braced.hpp>
-#include <peerkit/net/detail/io/coroutine_handler.hpp>
+#include <peerkit/io/detail/braced.hpp>
+#include <peerkit/io/detail/coroutine_handler.hpp>
 #include <peerkit/node/trouble.hpp>
-#include <peerkit/wire/user_message.hpp>
+#include <peerkit/wire/detail/user_message.hpp>
 
 #include <asio/awaitable.hpp>
 
@@ -299,7 +299,7 @@ template <typename... On>
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/message.ipp>
+#    include <peerkit/node/io/message.ipp>
 #endif
 
 #endif

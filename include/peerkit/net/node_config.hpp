@@ -13,18 +13,18 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/gossip/access_lists.hpp>
+#include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/name_policy.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/net/any_http_client.hpp>
-#include <peerkit/net/any_resolver.hpp>
-#include <peerkit/net/datagram_transport.hpp>
-#include <peerkit/net/listen_options.hpp>
+#include <peerkit/http/any_http_client.hpp>
+#include <peerkit/io/any_resolver.hpp>
+#include <peerkit/io/datagram_transport.hpp>
+#include <peerkit/io/listen_options.hpp>
 #include <peerkit/net/local_link.hpp>
 #include <peerkit/node/candidate_gate.hpp>
+#include <peerkit/node/detail/known_candidate.hpp>
 #include <peerkit/node/discovery_schedule.hpp>
-#include <peerkit/node/known_candidate.hpp>
 #include <peerkit/node/provenance_set.hpp>
 #include <peerkit/store/any_store.hpp>
 

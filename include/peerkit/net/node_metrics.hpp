@@ -5,7 +5,7 @@
 
 #include <peerkit/core/metrics_writer.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/io/coroutine_handler.hpp>
+#include <peerkit/io/detail/coroutine_handler.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_config.hpp>
 
@@ -47,7 +47,7 @@ std::string metrics_text(node_base const&, metrics_format, std::chrono::system_c
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/api/node_metrics.ipp>
+#    include <peerkit/http_api/detail/node_metrics.ipp>
 #endif
 
 #endif

@@ -13,12 +13,12 @@
 #include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/topics.hpp>
-#include <peerkit/net/detail/node/node_runner.hpp>
 #include <peerkit/net/message.hpp>
 #include <peerkit/net/node.hpp>
 #include <peerkit/net/node_config.hpp>
+#include <peerkit/node/io/node_runner.hpp>
 #include <peerkit/sys/descriptor.hpp>
-#include <peerkit/wire/user_message.hpp>
+#include <peerkit/wire/detail/user_message.hpp>
 
 #include <chrono>
 #include <concepts>

@@ -11,8 +11,8 @@
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/io/detail/braced.hpp>
 #include <peerkit/net/async_call.hpp>
-#include <peerkit/net/detail/io/braced.hpp>
 #include <peerkit/net/map_change.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/subscription.hpp>
@@ -430,7 +430,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/services/partitioned_map.ipp>
+#    include <peerkit/data/maps/io/partitioned_map.ipp>
 #endif
 
 #endif

@@ -231,7 +231,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/services/pubsub.ipp>
+#    include <peerkit/data/pubsub/io/pubsub.ipp>
 #endif
 
 #endif

@@ -35,7 +35,7 @@ namespace net {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/read_config.ipp>
+#    include <peerkit/node/io/read_config.ipp>
 #endif
 
 #endif

@@ -6,10 +6,10 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/io/tasks.hpp>
-#include <peerkit/net/error.hpp>
+#include <peerkit/io/detail/system.hpp>
+#include <peerkit/io/detail/tasks.hpp>
+#include <peerkit/io/error.hpp>
 #include <peerkit/net/registry_server.hpp>
-#include <peerkit/net/system.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/io_context.hpp>

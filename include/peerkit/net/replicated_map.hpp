@@ -261,7 +261,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/services/replicated_map.ipp>
+#    include <peerkit/data/maps/io/replicated_map.ipp>
 #endif
 
 #endif

@@ -6,10 +6,10 @@
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/any_http_client.hpp>
-#include <peerkit/net/any_resolver.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/io/braced.hpp>
+#include <peerkit/http/any_http_client.hpp>
+#include <peerkit/io/any_resolver.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/braced.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -143,7 +143,7 @@ template <std::convertible_to<https_check> Check = detail::braced<https_check>>
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/services/service_check.ipp>
+#    include <peerkit/services/io/service_check.ipp>
 #endif
 
 #endif

@@ -5,20 +5,20 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/rendezvous.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/plain_function.hpp>
-#include <peerkit/core/rendezvous.hpp>
+#include <peerkit/data/maps/shared_values.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/io/tasks.hpp>
-#include <peerkit/net/error.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/tasks.hpp>
+#include <peerkit/io/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
-#include <peerkit/node/detail/shared_values.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/post.hpp>

@@ -3,11 +3,11 @@
 #ifndef PEERKIT_NET_SRC_HPP
 #define PEERKIT_NET_SRC_HPP
 
-#include <peerkit/net/impl/node.hpp>
 #include <peerkit/net/node.hpp>
+#include <peerkit/node/io/node.hpp>
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/key_change.ipp>
-#    include <peerkit/net/impl/node/node_base.ipp>
+#    include <peerkit/node/io/key_change.ipp>
+#    include <peerkit/node/io/node_base.ipp>
 #endif
 
 /// @file

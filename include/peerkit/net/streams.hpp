@@ -288,7 +288,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/services/streams.ipp>
+#    include <peerkit/data/streams/io/streams.ipp>
 #endif
 
 #endif

@@ -7,9 +7,9 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/data/io/on_node_thread.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_query.hpp>
-#include <peerkit/net/detail/services/on_node_thread.hpp>
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/subscription.hpp>

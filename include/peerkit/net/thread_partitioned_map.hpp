@@ -6,9 +6,9 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/data/io/on_node_thread.hpp>
+#include <peerkit/data/maps/io/polled_changes.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/services/on_node_thread.hpp>
-#include <peerkit/net/detail/services/polled_changes.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 

@@ -6,10 +6,10 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/data/io/on_node_thread.hpp>
+#include <peerkit/data/maps/io/polled_changes.hpp>
+#include <peerkit/data/maps/io/reader_lock.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/services/on_node_thread.hpp>
-#include <peerkit/net/detail/services/polled_changes.hpp>
-#include <peerkit/net/detail/services/reader_lock.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/replicated_map.hpp>
 

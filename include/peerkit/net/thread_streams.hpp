@@ -5,8 +5,8 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/data/io/on_node_thread.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/services/on_node_thread.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/streams.hpp>
 

@@ -125,7 +125,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/candidate_gate.ipp>
+#    include <peerkit/node/detail/candidate_gate.ipp>
 #endif
 
 #endif

@@ -8,7 +8,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/attempt.hpp>
 #include <peerkit/node/candidate_gate.hpp>
-#include <peerkit/node/known_candidate.hpp>
+#include <peerkit/node/detail/known_candidate.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -74,7 +74,7 @@ struct discovery_report {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/discovery_report.ipp>
+#    include <peerkit/node/detail/discovery_report.ipp>
 #endif
 
 #endif

@@ -9,12 +9,12 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/node/detail/dns_addresses.hpp>
-#include <peerkit/node/detail/dns_names.hpp>
-#include <peerkit/node/dns_member.hpp>
-#include <peerkit/wire/dns_message.hpp>
-#include <peerkit/wire/dns_name.hpp>
-#include <peerkit/wire/dns_writer.hpp>
+#include <peerkit/services/detail/dns_addresses.hpp>
+#include <peerkit/services/detail/dns_member.hpp>
+#include <peerkit/services/detail/dns_names.hpp>
+#include <peerkit/wire/detail/dns_message.hpp>
+#include <peerkit/wire/detail/dns_name.hpp>
+#include <peerkit/wire/detail/dns_writer.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -204,7 +204,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/dns_zone.ipp>
+#    include <peerkit/services/detail/dns_zone.ipp>
 #endif
 
 #endif

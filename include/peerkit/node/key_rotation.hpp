@@ -7,7 +7,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/wire/key_message.hpp>
+#include <peerkit/wire/detail/key_message.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -161,7 +161,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/key_rotation.ipp>
+#    include <peerkit/node/detail/key_rotation.ipp>
 #endif
 
 #endif

@@ -19,32 +19,32 @@
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/gossip/access_lists.hpp>
 #include <peerkit/gossip/contact_error.hpp>
-#include <peerkit/gossip/contact_notes.hpp>
 #include <peerkit/gossip/delivery.hpp>
+#include <peerkit/gossip/detail/contact_notes.hpp>
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/explanation.hpp>
 #include <peerkit/gossip/member_query.hpp>
+#include <peerkit/gossip/member_state.hpp>
+#include <peerkit/gossip/members/shared_records.hpp>
 #include <peerkit/gossip/name_policy.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/membership/shared_records.hpp>
-#include <peerkit/node/candidate_book.hpp>
 #include <peerkit/node/candidate_gate.hpp>
 #include <peerkit/node/detail/address_rule.hpp>
 #include <peerkit/node/detail/call_decider.hpp>
+#include <peerkit/node/detail/candidate_book.hpp>
+#include <peerkit/node/detail/fallback_order.hpp>
 #include <peerkit/node/detail/host_name_queue.hpp>
+#include <peerkit/node/detail/known_candidate.hpp>
 #include <peerkit/node/detail/recollection.hpp>
+#include <peerkit/node/detail/start_order.hpp>
 #include <peerkit/node/discovery_report.hpp>
 #include <peerkit/node/discovery_schedule.hpp>
-#include <peerkit/node/fallback_order.hpp>
-#include <peerkit/node/known_candidate.hpp>
 #include <peerkit/node/remembered_peer.hpp>
-#include <peerkit/node/start_order.hpp>
 #include <peerkit/node/trouble.hpp>
-#include <peerkit/wire/entry.hpp>
+#include <peerkit/wire/detail/entry.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <chrono>
@@ -511,7 +511,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/node_core.ipp>
+#    include <peerkit/node/detail/node_core.ipp>
 #endif
 
 #endif

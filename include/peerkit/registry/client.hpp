@@ -15,10 +15,10 @@
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/registry/client_options.hpp>
+#include <peerkit/registry/detail/enrollment.hpp>
 #include <peerkit/registry/detail/known_nodes.hpp>
 #include <peerkit/registry/detail/listed_names.hpp>
 #include <peerkit/registry/detail/server_search.hpp>
-#include <peerkit/registry/enrollment.hpp>
 #include <peerkit/registry/node_row.hpp>
 #include <peerkit/registry/protocol.hpp>
 #include <peerkit/wire/record.hpp>

@@ -3,14 +3,14 @@
 #ifndef PEERKIT_REGISTRY_CONSUL_HPP
 #define PEERKIT_REGISTRY_CONSUL_HPP
 
-#include <peerkit/core/base64.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/base64.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
-#include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
@@ -109,7 +109,7 @@ static_assert(check_protocol<consul>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/consul.ipp>
+#    include <peerkit/registry/detail/consul.ipp>
 #endif
 
 #endif

@@ -3,11 +3,11 @@
 #ifndef PEERKIT_REGISTRY_ETCD_HPP
 #define PEERKIT_REGISTRY_ETCD_HPP
 
-#include <peerkit/core/base64.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/base64.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
@@ -120,7 +120,7 @@ static_assert(check_protocol<etcd>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/etcd.ipp>
+#    include <peerkit/registry/detail/etcd.ipp>
 #endif
 
 #endif

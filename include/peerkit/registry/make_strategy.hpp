@@ -47,7 +47,7 @@ namespace registry {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/make_strategy.ipp>
+#    include <peerkit/registry/detail/make_strategy.ipp>
 #endif
 
 #endif

@@ -3,8 +3,8 @@
 #ifndef PEERKIT_REGISTRY_NODE_QUERY_HPP
 #define PEERKIT_REGISTRY_NODE_QUERY_HPP
 
+#include <peerkit/core/detail/name_list.hpp>
 #include <peerkit/core/label_filter.hpp>
-#include <peerkit/core/name_list.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/registry/node_row.hpp>

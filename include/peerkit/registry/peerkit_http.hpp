@@ -13,9 +13,9 @@
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
+#include <peerkit/registry/detail/payload.hpp>
 #include <peerkit/registry/error.hpp>
 #include <peerkit/registry/node_row.hpp>
-#include <peerkit/registry/payload.hpp>
 #include <peerkit/registry/protocol.hpp>
 #include <peerkit/registry/request.hpp>
 #include <peerkit/wire/record.hpp>
@@ -107,7 +107,7 @@ static_assert(check_protocol<peerkit_http>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/peerkit_http.ipp>
+#    include <peerkit/registry/detail/peerkit_http.ipp>
 #endif
 
 #endif

@@ -9,8 +9,8 @@
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/registry/detail/node_table.hpp>
 #include <peerkit/registry/error.hpp>
-#include <peerkit/registry/node_table.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -6,7 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/membership/shared_records.hpp>
+#include <peerkit/gossip/members/shared_records.hpp>
 #include <peerkit/node/remembered_peer.hpp>
 #include <peerkit/sim/trace.hpp>
 

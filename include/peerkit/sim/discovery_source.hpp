@@ -8,7 +8,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/strategy.hpp>
-#include <peerkit/node/own_announcement.hpp>
+#include <peerkit/node/detail/own_announcement.hpp>
 #include <peerkit/sim/error.hpp>
 
 #include <algorithm>

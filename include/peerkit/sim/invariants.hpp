@@ -6,13 +6,13 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/detection/ring.hpp>
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/member_state.hpp>
+#include <peerkit/gossip/members/ring.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/sim/property.hpp>
+#include <peerkit/sim/detail/property.hpp>
 #include <peerkit/sim/trace.hpp>
 
 #include <algorithm>
@@ -289,6 +289,25 @@ private:
     std::vector<std::uint64_t> all_;      // sorted
     std::vector<std::uint64_t> goodbyes_; // sorted
 };
+
+/// Says why `world.all_see_all()` is false: the property that is broken, and a sentence about one of the nodes.
+template <typename World>
+[[nodiscard]] std::pair<property, std::string> wrong_view(World const& world) {
+    auto const there = [&](node_index i) { return world.up(i) && !world.leaving(i); };
+    std::pair<property, std::string> found{property::convergence, "a node sees too many members, or too few"};
+    for (node_index by = 0; by < world.size(); ++by) {
+        for (node_index of = 0; there(by) && of < world.size(); ++of) {
+            if (by == of || world.index_of(world.id_of(of)) != of)
+                continue; // a copy: the first node with this key counts
+            std::string const who = "node " + std::to_string(by);
+            if (!there(of) && world.counts(by, of))
+                return {property::completeness, who + " still counts node " + std::to_string(of) + ", which ended"};
+            if (there(of) && !world.sees(by, of, membership::member_state::alive))
+                found.second = who + " does not see node " + std::to_string(of) + " alive";
+        }
+    }
+    return found;
+}
 
 } // namespace sim
 PEERKIT_END_NAMESPACE

@@ -4,10 +4,10 @@
 #define PEERKIT_SIM_RECORDING_HPP
 
 #include <peerkit/core/address_class.hpp>
-#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>

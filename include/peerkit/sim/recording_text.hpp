@@ -11,16 +11,16 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
+#include <peerkit/gossip/connections/stream_session.hpp>
 #include <peerkit/gossip/delivery.hpp>
-#include <peerkit/gossip/detail/connections/stream_session.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 #include <peerkit/node/detail/recorded_values.hpp>
 #include <peerkit/sim/recording.hpp>
 #include <peerkit/wire/compression.hpp>
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/envelope.hpp>
-#include <peerkit/wire/message.hpp>
 #include <peerkit/wire/record.hpp>
 #include <peerkit/wire/stream.hpp>
 

@@ -10,9 +10,9 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
+#include <peerkit/gossip/detail/output_digest.hpp>
 #include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/gossip/output_digest.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 #include <peerkit/node/detail/recorded_values.hpp>
 #include <peerkit/node/node_core.hpp>

@@ -13,8 +13,8 @@
 #include <peerkit/crypto/stream_keys.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/announcement_handler.hpp>
+#include <peerkit/gossip/detail/output_digest.hpp>
 #include <peerkit/gossip/detail/policy_objects.hpp>
-#include <peerkit/gossip/output_digest.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 #include <peerkit/sim/recording.hpp>

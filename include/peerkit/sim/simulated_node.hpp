@@ -10,8 +10,8 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
+#include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/membership/member_state.hpp>
 #include <peerkit/node/remembered_peer.hpp>
 
 #include <concepts>

@@ -16,23 +16,23 @@
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/member_state.hpp>
+#include <peerkit/gossip/members/shared_records.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/membership/shared_records.hpp>
-#include <peerkit/sim/audit.hpp>
 #include <peerkit/sim/birth.hpp>
-#include <peerkit/sim/cpu.hpp>
+#include <peerkit/sim/detail/audit.hpp>
 #include <peerkit/sim/detail/byte_pool.hpp>
+#include <peerkit/sim/detail/cpu.hpp>
+#include <peerkit/sim/detail/intruder.hpp>
+#include <peerkit/sim/detail/population.hpp>
+#include <peerkit/sim/detail/streams.hpp>
 #include <peerkit/sim/detail/virtual_time.hpp>
 #include <peerkit/sim/discovery_source.hpp>
-#include <peerkit/sim/intruder.hpp>
 #include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/network.hpp>
-#include <peerkit/sim/population.hpp>
 #include <peerkit/sim/routers.hpp>
 #include <peerkit/sim/simulated_node.hpp>
 #include <peerkit/sim/statistics.hpp>
-#include <peerkit/sim/streams.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <peerkit/sim/world_options.hpp>
 #include <peerkit/wire/record.hpp>
@@ -466,7 +466,7 @@ private:
         ip_endpoint where{}; ///< to which it was sent
     };
 
-    // impl/world_lives.hpp
+    // detail/world_lives.hpp
     node_index spawn(std::string name, node_index copy_of, node_index address_of);
     void bring_up(node_index i, std::uint64_t incarnation);
     /// Microseconds, as a host program reads them for an incarnation.
@@ -487,7 +487,7 @@ private:
     /// Lets a node handle what became due while it was suspended, unless it still is.
     void catch_up(node_index i);
 
-    // impl/world_cpu.hpp
+    // detail/world_cpu.hpp
     /// Charges a node for the call that has just ended, and suspends it if it has to wait for the CPU.
     void charge_call(node_index i);
     void charge_key_agreement(node_index i, node_index peer) {
@@ -496,7 +496,7 @@ private:
     void schedule_cpu();
     void on_cpu();
 
-    // impl/world_snapshots.hpp
+    // detail/world_snapshots.hpp
     struct snapshot {
         std::unique_ptr<Node> twin;
         time_point taken_at = never; ///< on the node's clock
@@ -525,7 +525,7 @@ private:
         return twin_input_;
     }
 
-    // impl/world_loop.hpp
+    // detail/world_loop.hpp
     template <typename F>
     void enter(node_index i, trace_line const& line, F&& f, call_reason why = call_reason::other) {
         note(line);
@@ -558,7 +558,7 @@ private:
     void take_delivery(node_index i, gossip::delivery const& d, byte_view payload);
     void happen(occurrence const& what);
 
-    // impl/world_traffic.hpp: datagrams
+    // detail/world_traffic.hpp: datagrams
     [[nodiscard]] simulated_route route_datagram(node_index from, ip_endpoint const& where);
     /// The machine at which a connection arrives; `nobody` if there is none, or a router lets none in.
     [[nodiscard]] node_index route_stream(node_index from, ip_endpoint const& where) const noexcept;
@@ -583,7 +583,7 @@ private:
         free_parcels_.push_back(slot);
     }
 
-    // impl/world_traffic.hpp: what stream_layer asks of its host
+    // detail/world_traffic.hpp: what stream_layer asks of its host
     [[nodiscard]] time_point now() const noexcept { return now_; }
     [[nodiscard]] seeded_rng& network_rng() noexcept { return network_rng_; }
     void schedule(time_point when, occurrence const& what) { queue_.push(when, what); }
@@ -598,7 +598,7 @@ private:
     void tell_frame(node_index i, gossip::stream_id stream, node_index from, byte_span bytes);
     void tell_closed(node_index i, gossip::stream_id stream, std::optional<error> why);
 
-    // impl/world_discovery.hpp
+    // detail/world_discovery.hpp
     void request_discovery(node_index i);
     void begin_discovery(node_index i);
     void deliver_candidates(node_index i, std::vector<discovery::candidate> const& found);
@@ -663,11 +663,11 @@ private:
 } // namespace sim
 PEERKIT_END_NAMESPACE
 
-#include <peerkit/sim/impl/world_cpu.hpp>
-#include <peerkit/sim/impl/world_discovery.hpp>
-#include <peerkit/sim/impl/world_lives.hpp>
-#include <peerkit/sim/impl/world_loop.hpp>
-#include <peerkit/sim/impl/world_snapshots.hpp>
-#include <peerkit/sim/impl/world_traffic.hpp>
+#include <peerkit/sim/detail/world_cpu.hpp>
+#include <peerkit/sim/detail/world_discovery.hpp>
+#include <peerkit/sim/detail/world_lives.hpp>
+#include <peerkit/sim/detail/world_loop.hpp>
+#include <peerkit/sim/detail/world_snapshots.hpp>
+#include <peerkit/sim/detail/world_traffic.hpp>
 
 #endif

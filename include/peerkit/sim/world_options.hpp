@@ -5,11 +5,11 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/sim/cpu.hpp>
-#include <peerkit/sim/intruder.hpp>
+#include <peerkit/sim/detail/cpu.hpp>
+#include <peerkit/sim/detail/intruder.hpp>
+#include <peerkit/sim/detail/streams.hpp>
 #include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/network.hpp>
-#include <peerkit/sim/streams.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -249,9 +249,9 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/simnet/impl/cluster.ipp>
-#    include <peerkit/simnet/impl/process.ipp>
-#    include <peerkit/simnet/impl/process_host.ipp>
+#    include <peerkit/simnet/detail/cluster.ipp>
+#    include <peerkit/simnet/detail/process.ipp>
+#    include <peerkit/simnet/detail/process_host.ipp>
 #endif
 
 #endif

@@ -155,7 +155,7 @@ struct operation_hooks {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/simnet/impl/operation.ipp>
+#    include <peerkit/simnet/detail/operation.ipp>
 #endif
 
 #endif

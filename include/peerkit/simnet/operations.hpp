@@ -130,9 +130,9 @@ struct operations_plan {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/simnet/impl/operations_draw.ipp>
-#    include <peerkit/simnet/impl/operations_run.ipp>
-#    include <peerkit/simnet/impl/operations_shrink.ipp>
+#    include <peerkit/simnet/detail/operations_draw.ipp>
+#    include <peerkit/simnet/detail/operations_run.ipp>
+#    include <peerkit/simnet/detail/operations_shrink.ipp>
 #endif
 
 #endif

@@ -32,7 +32,7 @@ namespace sim {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/simnet/impl/seeds.ipp>
+#    include <peerkit/simnet/detail/seeds.ipp>
 #endif
 
 #endif

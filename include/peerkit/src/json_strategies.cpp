@@ -1,12 +1,12 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the strategies that read JSON (Tailscale, Kubernetes, registry clients), and strategies given as text.
-#include <peerkit/discovery/impl/endpoint_slices.ipp>
-#include <peerkit/discovery/impl/kubernetes.ipp>
-#include <peerkit/discovery/impl/make_strategy.ipp>
-#include <peerkit/discovery/impl/tailscale.ipp>
-#include <peerkit/discovery/impl/tailscale_status.ipp>
-#include <peerkit/registry/impl/consul.ipp>
-#include <peerkit/registry/impl/etcd.ipp>
-#include <peerkit/registry/impl/json_reply.ipp>
-#include <peerkit/registry/impl/make_strategy.ipp>
-#include <peerkit/registry/impl/peerkit_http.ipp>
+#include <peerkit/discovery/detail/endpoint_slices.ipp>
+#include <peerkit/discovery/detail/kubernetes.ipp>
+#include <peerkit/discovery/detail/make_strategy.ipp>
+#include <peerkit/discovery/detail/tailscale.ipp>
+#include <peerkit/discovery/detail/tailscale_status.ipp>
+#include <peerkit/registry/detail/consul.ipp>
+#include <peerkit/registry/detail/etcd.ipp>
+#include <peerkit/registry/detail/json_reply.ipp>
+#include <peerkit/registry/detail/make_strategy.ipp>
+#include <peerkit/registry/detail/peerkit_http.ipp>

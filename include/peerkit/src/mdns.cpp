@@ -1,4 +1,4 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the sockets of multicast DNS.
-#include <peerkit/net/impl/discovery/mdns_local_link.ipp>
-#include <peerkit/net/impl/discovery/mdns_sockets.ipp>
+#include <peerkit/discovery/io/mdns_local_link.ipp>
+#include <peerkit/discovery/io/mdns_sockets.ipp>

@@ -1,3 +1,3 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the bodies of the registry server.
-#include <peerkit/net/impl/registry/registry_server.ipp>
+#include <peerkit/registry_server/io/registry_server.ipp>

@@ -1,3 +1,3 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the reader of YAML and JSON peer lists.
-#include <peerkit/discovery/impl/peers_yaml.ipp>
+#include <peerkit/discovery/detail/peers_yaml.ipp>

@@ -93,7 +93,7 @@ static_assert(check_store<any_store>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/store/impl/any_store.ipp>
+#    include <peerkit/store/detail/any_store.ipp>
 #endif
 
 #endif

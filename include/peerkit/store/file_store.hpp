@@ -5,9 +5,9 @@
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/store/detail/snapshot.hpp>
 #include <peerkit/store/detail/state_directory.hpp>
 #include <peerkit/store/error.hpp>
-#include <peerkit/store/snapshot.hpp>
 #include <peerkit/store/store.hpp>
 #include <peerkit/store/stored_state.hpp>
 

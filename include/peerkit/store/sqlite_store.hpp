@@ -10,9 +10,9 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/node/provenance_set.hpp>
+#include <peerkit/store/detail/sqlite_connection.hpp>
 #include <peerkit/store/detail/state_directory.hpp>
 #include <peerkit/store/error.hpp>
-#include <peerkit/store/sqlite_connection.hpp>
 #include <peerkit/store/store.hpp>
 #include <peerkit/store/stored_state.hpp>
 #include <peerkit/wire/record.hpp>
@@ -115,7 +115,7 @@ static_assert(check_store<sqlite_store>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/store/impl/sqlite_store.ipp>
+#    include <peerkit/store/detail/sqlite_store.ipp>
 #endif
 
 #endif

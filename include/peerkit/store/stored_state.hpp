@@ -3,11 +3,11 @@
 #ifndef PEERKIT_STORE_STORED_STATE_HPP
 #define PEERKIT_STORE_STORED_STATE_HPP
 
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/node/remembered_peer.hpp>
 #include <peerkit/store/error.hpp>
@@ -99,7 +99,7 @@ using record_check = bool (*)(wire::record_view, network_id const&) noexcept;
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/store/impl/stored_state.ipp>
+#    include <peerkit/store/detail/stored_state.ipp>
 #endif
 
 #endif

@@ -4,8 +4,8 @@
 #define PEERKIT_SYS_FILE_HPP
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/file_access.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/file_access.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sys/descriptor.hpp>
 

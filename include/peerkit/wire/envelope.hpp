@@ -8,9 +8,9 @@
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/message.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
 #include <peerkit/wire/error.hpp>
-#include <peerkit/wire/message.hpp>
-#include <peerkit/wire/record_block.hpp>
 
 #include <array>
 #include <cstddef>

@@ -9,9 +9,9 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
 #include <peerkit/wire/error.hpp>
 #include <peerkit/wire/packed_range.hpp>
-#include <peerkit/wire/record_block.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -272,7 +272,7 @@ namespace detail {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/wire/impl/record.ipp>
+#    include <peerkit/wire/detail/record.ipp>
 #endif
 
 #endif

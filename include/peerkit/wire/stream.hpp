@@ -78,7 +78,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/wire/impl/stream.ipp>
+#    include <peerkit/wire/detail/stream.ipp>
 #endif
 
 #endif

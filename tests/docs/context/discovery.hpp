@@ -7,8 +7,8 @@
 
 #include <peerkit/core/rng.hpp>
 #include <peerkit/discovery/make_strategy.hpp>
-#include <peerkit/discovery/mdns_browser.hpp>
-#include <peerkit/discovery/mdns_responder.hpp>
+#include <peerkit/discovery/mdns/mdns_browser.hpp>
+#include <peerkit/discovery/mdns/mdns_responder.hpp>
 #include <peerkit/discovery/tailscale_status.hpp>
 
 #include <cstdint>

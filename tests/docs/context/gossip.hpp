@@ -4,15 +4,15 @@
 #define PEERKIT_TESTS_DOCS_CONTEXT_GOSSIP_HPP
 
 #include <context/sans_io.hpp>
-#include <peerkit/gossip/event_queue.hpp>
+#include <peerkit/gossip/detail/event_queue.hpp>
+#include <peerkit/gossip/detail/output_digest.hpp>
+#include <peerkit/gossip/detail/refusal_name.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/heartbeat.hpp>
 #include <peerkit/gossip/lifeguard.hpp>
 #include <peerkit/gossip/member_changes.hpp>
-#include <peerkit/gossip/output_digest.hpp>
 #include <peerkit/gossip/persistent_swim.hpp>
 #include <peerkit/gossip/plain_swim.hpp>
-#include <peerkit/gossip/refusal_name.hpp>
 #include <peerkit/net/node.hpp>
 #include <peerkit/node/node_logic.hpp>
 

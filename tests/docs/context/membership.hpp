@@ -5,8 +5,8 @@
 
 #include <context/basics.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/membership/suspicion.hpp>
+#include <peerkit/gossip/member_table.hpp>
+#include <peerkit/gossip/suspicion.hpp>
 
 namespace examples {
 

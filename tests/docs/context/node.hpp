@@ -5,9 +5,9 @@
 
 #include <context/sans_io.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
+#include <peerkit/node/detail/own_announcement.hpp>
 #include <peerkit/node/key_rotation.hpp>
 #include <peerkit/node/node_logic.hpp>
-#include <peerkit/node/own_announcement.hpp>
 
 #include <concepts>
 #include <vector>

@@ -9,10 +9,10 @@
 #include <peerkit/discovery/make_strategy.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/lifeguard.hpp>
+#include <peerkit/http_api/node_api.hpp>
 #include <peerkit/net/coroutine_strategy.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/key_owners.hpp>
-#include <peerkit/net/node_api.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/or_throw.hpp>
 #include <peerkit/net/partitioned_map.hpp>

@@ -8,9 +8,9 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/secure_rng.hpp>
-#include <peerkit/registry/api.hpp>
 #include <peerkit/registry/make_strategy.hpp>
-#include <peerkit/registry/registry_logic.hpp>
+#include <peerkit/registry_server/api.hpp>
+#include <peerkit/registry_server/registry_logic.hpp>
 
 #include <cstdint>
 #include <string>

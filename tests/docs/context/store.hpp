@@ -4,13 +4,13 @@
 #define PEERKIT_TESTS_DOCS_CONTEXT_STORE_HPP
 
 #include <context/basics.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/identity.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/registry/change.hpp>
 #include <peerkit/store/any_store.hpp>
+#include <peerkit/store/detail/sqlite_connection.hpp>
 #include <peerkit/store/file_store.hpp>
 #include <peerkit/store/memory_store.hpp>
-#include <peerkit/store/sqlite_connection.hpp>
 
 #include <string>
 #include <vector>

@@ -7,18 +7,18 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/frame.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/key_ring.hpp>
 #include <peerkit/crypto/secure_rng.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/gossip/policies.hpp>
-#include <peerkit/wire/dns_message.hpp>
-#include <peerkit/wire/dns_name.hpp>
+#include <peerkit/wire/detail/dns_message.hpp>
+#include <peerkit/wire/detail/dns_name.hpp>
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/lz4.hpp>
-#include <peerkit/wire/message.hpp>
 #include <peerkit/wire/record.hpp>
 #include <peerkit/wire/stream.hpp>
 

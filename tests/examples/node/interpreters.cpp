@@ -2,7 +2,7 @@
 // Which commands execute their standard input. None of them is run.
 #include <node/common/interpreters.hpp>
 
-#include <peerkit/core/command_words.hpp>
+#include <peerkit/core/detail/command_words.hpp>
 
 #include <doctest/doctest.h>
 

@@ -3,7 +3,7 @@
 // and the bytes of a shared_map's entries.
 #include "loopback.hpp"
 
-#include <peerkit/core/rendezvous.hpp>
+#include <peerkit/core/detail/rendezvous.hpp>
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/shared_map.hpp>

@@ -3,8 +3,8 @@
 #ifndef PEERKIT_TESTS_SIM_MAPS_FAULT_LOG_HPP
 #define PEERKIT_TESTS_SIM_MAPS_FAULT_LOG_HPP
 
-#include <peerkit/sim/plan.hpp>
 #include <peerkit/simnet/operation.hpp>
+#include <support/sim/plan.hpp>
 
 #include <vector>
 

@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_SIM_MESSAGING_CLIENTS_HPP
 #define PEERKIT_TESTS_SIM_MESSAGING_CLIENTS_HPP
 
-#include <peerkit/net/node_timer.hpp>
+#include <peerkit/io/node_timer.hpp>
 #include <peerkit/simnet/cluster.hpp>
 
 #include <functional>

@@ -3,8 +3,8 @@
 #ifndef PEERKIT_TESTS_SIM_MESSAGING_WORKLOAD_HPP
 #define PEERKIT_TESTS_SIM_MESSAGING_WORKLOAD_HPP
 
-#include <peerkit/sim/plan.hpp>
 #include <peerkit/simnet/operations.hpp>
+#include <support/sim/plan.hpp>
 
 #include <cstddef>
 #include <cstdint>

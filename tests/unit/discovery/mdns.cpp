@@ -9,7 +9,7 @@
 #include "support/run_strategy.hpp"
 
 #include <peerkit/core/rng.hpp>
-#include <peerkit/discovery/mdns_responder.hpp>
+#include <peerkit/discovery/mdns/mdns_responder.hpp>
 
 #include <chrono>
 #include <string>

@@ -6,11 +6,11 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/rng.hpp>
-#include <peerkit/discovery/mdns_browser.hpp>
-#include <peerkit/discovery/mdns_protocol.hpp>
-#include <peerkit/discovery/mdns_responder.hpp>
-#include <peerkit/wire/dns_message.hpp>
-#include <peerkit/wire/dns_writer.hpp>
+#include <peerkit/discovery/mdns/mdns_browser.hpp>
+#include <peerkit/discovery/mdns/mdns_protocol.hpp>
+#include <peerkit/discovery/mdns/mdns_responder.hpp>
+#include <peerkit/wire/detail/dns_message.hpp>
+#include <peerkit/wire/detail/dns_writer.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,8 +2,8 @@
 // Tests of peer lists in YAML and JSON, and of how strategies choose the format.
 #include <peerkit/discovery/peers_yaml.hpp>
 
+#include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/make_strategy.hpp>
-#include <peerkit/discovery/peers_text.hpp>
 
 #include <support/run_strategy.hpp>
 

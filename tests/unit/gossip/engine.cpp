@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::engine as a whole: start, lattice, determinism, allocation. The parts are tested beside it in impl/.
+// Tests of gossip::engine as a whole: start, lattice, determinism, allocation. The parts are tested in the subfolders.
 #include <peerkit/gossip/engine.hpp>
 
 #include <peerkit/core/description_edit.hpp>

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of explanations as text; that the engine gives them is tested in impl/engine_observing.cpp.
+// Tests of explanations as text; that the engine gives them is tested in engine_core/.
 #include <peerkit/gossip/explanation.hpp>
 
 #include <doctest/doctest.h>

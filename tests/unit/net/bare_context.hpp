@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_UNIT_NET_BARE_CONTEXT_HPP
 #define PEERKIT_TESTS_UNIT_NET_BARE_CONTEXT_HPP
 
-#include <peerkit/net/detail/node/node_context.hpp>
+#include <peerkit/node/io/node_context.hpp>
 #include <peerkit/node/node_logic.hpp>
 
 #include "unit/net/nodes.hpp"

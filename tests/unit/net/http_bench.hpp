@@ -5,7 +5,7 @@
 
 #include "support.hpp"
 
-#include <peerkit/net/detail/http/http_server.hpp>
+#include <peerkit/http/detail/http_server.hpp>
 
 #include <asio/io_context.hpp>
 #include <doctest/doctest.h>

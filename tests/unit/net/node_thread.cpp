@@ -4,7 +4,7 @@
 
 #include "unit/net/threads.hpp"
 
-#include <peerkit/net/impl/node.hpp>
+#include <peerkit/node/io/node.hpp>
 
 #include <asio/detached.hpp>
 #include <asio/post.hpp>

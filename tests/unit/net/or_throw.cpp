@@ -2,7 +2,7 @@
 // Tests of exceptions for results.
 #include <peerkit/net/or_throw.hpp>
 
-#include <peerkit/net/error.hpp>
+#include <peerkit/io/error.hpp>
 
 #include <doctest/doctest.h>
 

@@ -7,11 +7,11 @@
 #include "support/registry_disk.hpp"
 #include "unit/net/suspension.hpp"
 
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/network_name.hpp>
-#include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/net/detail/http/http_message.hpp>
-#include <peerkit/registry/detail/admission.hpp>
+#include <peerkit/http/detail/http_message.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
+#include <peerkit/registry_server/detail/admission.hpp>
 
 #include <asio/ip/tcp.hpp>
 #include <asio/read_until.hpp>

@@ -6,10 +6,10 @@
 #include "unit/net/support.hpp"
 
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/net/detail/discovery/child_process.hpp>
-#include <peerkit/net/error.hpp>
-#include <peerkit/net/system.hpp>
-#include <peerkit/net/system_resolver.hpp>
+#include <peerkit/io/detail/child_process.hpp>
+#include <peerkit/io/detail/system.hpp>
+#include <peerkit/io/detail/system_resolver.hpp>
+#include <peerkit/io/error.hpp>
 
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>

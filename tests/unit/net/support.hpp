@@ -4,8 +4,8 @@
 #define PEERKIT_TESTS_UNIT_NET_SUPPORT_HPP
 
 #include <peerkit/core/error.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/io/tasks.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/tasks.hpp>
 
 #include "support/scratch_directory.hpp"
 

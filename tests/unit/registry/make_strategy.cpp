@@ -5,7 +5,7 @@
 #include "support/registry_life.hpp"
 #include "support/scripted_strategy.hpp"
 
-#include <peerkit/discovery/peers_text.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/provider.hpp>
 
 #include <doctest/doctest.h>

@@ -6,8 +6,8 @@
 #include "support/scripted_strategy.hpp"
 
 #include <peerkit/core/rng.hpp>
-#include <peerkit/registry/api.hpp>
 #include <peerkit/registry/client.hpp>
+#include <peerkit/registry_server/api.hpp>
 
 #include <doctest/doctest.h>
 

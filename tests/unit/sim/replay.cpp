@@ -2,8 +2,8 @@
 // Tests of the replay: a recorded node, lived through again, does the same; another one is found out.
 #include <peerkit/sim/replay.hpp>
 
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/sim/default_world.hpp>
 

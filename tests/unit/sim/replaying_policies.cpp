@@ -2,7 +2,7 @@
 // Tests of the policies that answer from a recording.
 #include <peerkit/sim/replaying_policies.hpp>
 
-#include <peerkit/core/byte_sink.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/crypto/fake.hpp>
 

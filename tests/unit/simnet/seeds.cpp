@@ -2,7 +2,7 @@
 // PEERKIT_SEED selects one seed, and the replay command sets it.
 #include <peerkit/simnet/seeds.hpp>
 
-#include <peerkit/net/system.hpp>
+#include <peerkit/io/detail/system.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of the store in files: two generations, damage set aside, and processes killed while they save.
 #include <peerkit/store/file_store.hpp>
-#include <peerkit/store/snapshot.hpp>
+
+#include <peerkit/store/detail/snapshot.hpp>
 
 #include "support/namespaces.hpp"
 #include "support/scratch_directory.hpp"

@@ -9,8 +9,8 @@
 #include <node/common/values.hpp>
 
 #include <peerkit/core/description_edit.hpp>
+#include <peerkit/core/detail/name_list.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/name_list.hpp>
 
 #include <optional>
 #include <set>

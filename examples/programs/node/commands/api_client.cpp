@@ -8,11 +8,11 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/request_target.hpp>
 #include <peerkit/discovery/effect.hpp>
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/http/http_exchange.hpp>
-#include <peerkit/net/detail/http/http_message.hpp>
-#include <peerkit/net/error.hpp>
-#include <peerkit/net/system_resolver.hpp>
+#include <peerkit/http/detail/http_exchange.hpp>
+#include <peerkit/http/detail/http_message.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/system_resolver.hpp>
+#include <peerkit/io/error.hpp>
 
 #include <settings/file.hpp>
 

@@ -8,10 +8,10 @@
 #include <node/common/exit_codes.hpp>
 
 #include <peerkit/core/error.hpp>
-#include <peerkit/data/detail/storage/backup_format.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/map.hpp>
-#include <peerkit/store/detail/backup_file.hpp>
+#include <peerkit/data/maps/disk/backup_file.hpp>
+#include <peerkit/data/maps/storage/backup_format.hpp>
 #include <peerkit/store/error.hpp>
 #include <peerkit/sys/directory.hpp>
 #include <peerkit/sys/file.hpp>

@@ -10,7 +10,7 @@
 
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/net/convert.hpp>
+#include <peerkit/io/detail/convert.hpp>
 
 #include <settings/text.hpp>
 

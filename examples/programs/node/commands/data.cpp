@@ -10,7 +10,7 @@
 #include <process/system.hpp>
 #include <settings/command_line.hpp>
 
-#include <peerkit/core/base64.hpp>
+#include <peerkit/core/detail/base64.hpp>
 #include <peerkit/core/explain.hpp>
 
 #include <charconv>

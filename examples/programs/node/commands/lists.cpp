@@ -7,9 +7,9 @@
 
 #include <node/common/exit_codes.hpp>
 
+#include <peerkit/core/detail/name_list.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/name_list.hpp>
 
 #include <settings/command_line.hpp>
 #include <settings/text.hpp>

@@ -9,7 +9,7 @@
 #include "record_file.hpp"
 
 #include <peerkit/net/node.hpp>
-#include <peerkit/net/node_id_file.hpp>
+#include <peerkit/node/io/node_id_file.hpp>
 #include <peerkit/sys/directory.hpp>
 
 #include <settings/command_line.hpp>

@@ -6,8 +6,8 @@
 #include <process/system.hpp>
 #include <settings/file.hpp>
 
-#include <peerkit/core/command_words.hpp>
-#include <peerkit/net/pem_file.hpp>
+#include <peerkit/core/detail/command_words.hpp>
+#include <peerkit/http/detail/pem_file.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,9 +7,9 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/discovery/filtered.hpp>
 #include <peerkit/discovery/static_list.hpp>
+#include <peerkit/http/detail/pem_file.hpp>
 #include <peerkit/net/http_client.hpp>
 #include <peerkit/net/mdns_local_link.hpp>
-#include <peerkit/net/pem_file.hpp>
 #include <peerkit/registry/make_strategy.hpp>
 #ifdef PEERKIT_NODE_HAS_DNS
 #    include <peerkit/net/cares_resolver.hpp>

@@ -6,8 +6,8 @@
 #include "settings.hpp"
 
 #include <peerkit/discovery/any_strategy.hpp>
-#include <peerkit/net/any_http_client.hpp>
-#include <peerkit/net/any_resolver.hpp>
+#include <peerkit/http/any_http_client.hpp>
+#include <peerkit/io/any_resolver.hpp>
 #include <peerkit/net/local_link.hpp>
 
 #include <asio/any_io_executor.hpp>

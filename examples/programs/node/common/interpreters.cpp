@@ -2,7 +2,7 @@
 // Just enough of the command line syntax of interpreters and wrappers to find the script.
 #include "interpreters.hpp"
 
-#include <peerkit/core/command_words.hpp>
+#include <peerkit/core/detail/command_words.hpp>
 
 #include <process/system.hpp>
 #include <settings/text.hpp>

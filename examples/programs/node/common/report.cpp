@@ -2,7 +2,7 @@
 // Prints events, members and log lines, as text or JSON.
 #include "report.hpp"
 
-#include <peerkit/core/json_writer.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
 
 #include <utility>
 

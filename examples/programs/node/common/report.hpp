@@ -9,7 +9,7 @@
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/net/event_writer.hpp>
+#include <peerkit/http_api/detail/event_writer.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_config.hpp>
 

@@ -18,7 +18,7 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/net/node_api.hpp>
+#include <peerkit/http_api/node_api.hpp>
 #include <peerkit/net/service_check.hpp>
 #include <peerkit/registry/registry_options.hpp>
 

@@ -4,7 +4,7 @@
 
 #include <peerkit/data/error.hpp>
 #include <peerkit/gossip/contact_error.hpp>
-#include <peerkit/net/error.hpp>
+#include <peerkit/io/error.hpp>
 
 #include <cstdint>
 #include <string>

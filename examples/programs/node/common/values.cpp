@@ -4,11 +4,11 @@
 
 #include "interpreters.hpp"
 
-#include <peerkit/core/command_words.hpp>
+#include <peerkit/core/detail/command_words.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/label_filter.hpp>
 #include <peerkit/data/map.hpp>
-#include <peerkit/wire/user_message.hpp>
+#include <peerkit/wire/detail/user_message.hpp>
 
 #include <settings/file.hpp>
 #include <settings/list.hpp>

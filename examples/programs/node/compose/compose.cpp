@@ -7,7 +7,7 @@
 #include <node/common/settings.hpp>
 #include <node/common/values.hpp>
 
-#include <peerkit/core/command_words.hpp>
+#include <peerkit/core/detail/command_words.hpp>
 
 #include <settings/command_line.hpp>
 #include <settings/file.hpp>

@@ -2,8 +2,8 @@
 // Writes Compose and settings files.
 #include "compose_file.hpp"
 
+#include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/core/endpoint.hpp>
-#include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/limits.hpp>
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 #include <node/common/status_queries.hpp>
 #include <node/common/troubles.hpp>
 
-#include <peerkit/net/error.hpp>
-#include <peerkit/net/interfaces.hpp>
+#include <peerkit/io/error.hpp>
+#include <peerkit/io/interfaces.hpp>
 
 #include <array>
 #include <chrono>

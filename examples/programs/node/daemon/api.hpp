@@ -5,9 +5,9 @@
 
 #include <node/common/settings.hpp>
 
-#include <peerkit/net/node_api.hpp>
+#include <peerkit/http_api/detail/node_health.hpp>
+#include <peerkit/http_api/node_api.hpp>
 #include <peerkit/net/node_base.hpp>
-#include <peerkit/net/node_health.hpp>
 
 #include <asio/any_io_executor.hpp>
 

@@ -9,7 +9,7 @@
 #include <node/common/settings.hpp>
 
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/net/command.hpp>
+#include <peerkit/io/detail/command.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>

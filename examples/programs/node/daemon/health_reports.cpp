@@ -3,7 +3,7 @@
 #include "health_reports.hpp"
 #include "service_changes.hpp"
 
-#include <peerkit/core/json_writer.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
 
 #include <node/common/exit_codes.hpp>
 #include <simdjson.h>

@@ -6,7 +6,7 @@
 #include <node/common/report.hpp>
 #include <node/common/settings.hpp>
 
-#include <peerkit/net/node_api.hpp>
+#include <peerkit/http_api/node_api.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/pubsub.hpp>

@@ -6,8 +6,8 @@
 #include <peerkit/net/http_client.hpp>
 #include <peerkit/net/registry_thread.hpp>
 #ifdef PEERKIT_NODE_HAS_SQLITE
-#    include <peerkit/store/registry_database.hpp>
-#    include <peerkit/store/registry_snapshot.hpp>
+#    include <peerkit/registry_server/disk/registry_database.hpp>
+#    include <peerkit/registry_server/disk/registry_snapshot.hpp>
 #endif
 
 #include <algorithm>

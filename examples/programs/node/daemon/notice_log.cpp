@@ -5,7 +5,7 @@
 #include <node/common/troubles.hpp>
 
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/net/node_health.hpp>
+#include <peerkit/http_api/detail/node_health.hpp>
 
 #include <algorithm>
 #include <string>

@@ -7,7 +7,7 @@
 
 #include <peerkit/core/description_edit.hpp>
 #include <peerkit/net/health_checks.hpp>
-#include <peerkit/node/own_announcement.hpp>
+#include <peerkit/node/detail/own_announcement.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -5,8 +5,8 @@
 
 #include <node/common/report.hpp>
 
-#include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/command.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/command.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>

@@ -2,7 +2,7 @@
 // Reads settings again, and compares old and new ones.
 #include "reload.hpp"
 
-#include <peerkit/core/json_writer.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
 
 #include <algorithm>
 #include <cstddef>

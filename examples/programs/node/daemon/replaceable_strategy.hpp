@@ -4,7 +4,7 @@
 #define PEERKIT_NODE_REPLACEABLE_STRATEGY_HPP
 
 #include <peerkit/discovery/any_strategy.hpp>
-#include <peerkit/discovery/nested.hpp>
+#include <peerkit/discovery/detail/nested.hpp>
 
 #include <chrono>
 #include <memory>

@@ -22,7 +22,7 @@
 
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/net/node_base.hpp>
-#include <peerkit/node/own_announcement.hpp>
+#include <peerkit/node/detail/own_announcement.hpp>
 
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>

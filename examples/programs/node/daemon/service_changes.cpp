@@ -7,8 +7,8 @@
 #include <process/system.hpp>
 #include <settings/file.hpp>
 
-#include <peerkit/core/json_writer.hpp>
-#include <peerkit/core/utf8.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/store/detail/state_directory.hpp>
 
 #include <simdjson.h>

@@ -5,11 +5,11 @@
 #include <node/common/exit_codes.hpp>
 #include <node/common/values.hpp>
 
+#include <peerkit/core/detail/flag_text.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
+#include <peerkit/core/detail/name_list.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/explain.hpp>
-#include <peerkit/core/flag_text.hpp>
-#include <peerkit/core/json_writer.hpp>
-#include <peerkit/core/name_list.hpp>
-#include <peerkit/core/utf8.hpp>
 
 #include <algorithm>
 #include <functional>

@@ -5,7 +5,7 @@
 
 #include "own_services.hpp"
 
-#include <peerkit/net/node_api.hpp>
+#include <peerkit/http_api/node_api.hpp>
 #include <peerkit/net/node_base.hpp>
 
 namespace node_program {

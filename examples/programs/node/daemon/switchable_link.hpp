@@ -5,7 +5,7 @@
 
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/net/cancellation.hpp>
+#include <peerkit/io/cancellation.hpp>
 #include <peerkit/net/local_link.hpp>
 
 #include <asio/any_io_executor.hpp>

@@ -60,7 +60,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/parameter_reader.ipp>
+#    include <peerkit/core/detail/parameter_reader.ipp>
 #endif
 
 #endif

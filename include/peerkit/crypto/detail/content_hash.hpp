@@ -4,7 +4,7 @@
 #define PEERKIT_CRYPTO_DETAIL_CONTENT_HASH_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/detail/config.hpp>
 

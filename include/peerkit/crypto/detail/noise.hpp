@@ -5,8 +5,8 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/crypto/detail/secret_bytes.hpp>
 #include <peerkit/crypto/error.hpp>
-#include <peerkit/crypto/secret_bytes.hpp>
 #include <peerkit/crypto/stream_keys.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -168,7 +168,7 @@ static_assert(noise_handshake::overhead <= stream_keys::overhead && message_ciph
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/noise.ipp>
+#    include <peerkit/crypto/detail/noise.ipp>
 #endif
 
 #endif

@@ -10,8 +10,8 @@
 #include <peerkit/crypto/detail/signed_bytes.hpp>
 #include <peerkit/crypto/signing.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/user_message.hpp>
 #include <peerkit/wire/error.hpp>
-#include <peerkit/wire/user_message.hpp>
 
 #include <cstddef>
 #include <cstdint>

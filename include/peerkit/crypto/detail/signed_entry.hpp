@@ -10,7 +10,7 @@
 #include <peerkit/crypto/detail/signed_bytes.hpp>
 #include <peerkit/crypto/signing.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/wire/entry.hpp>
+#include <peerkit/wire/detail/entry.hpp>
 #include <peerkit/wire/error.hpp>
 
 #include <cstddef>

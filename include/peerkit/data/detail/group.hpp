@@ -3,12 +3,13 @@
 #ifndef PEERKIT_DATA_DETAIL_GROUP_HPP
 #define PEERKIT_DATA_DETAIL_GROUP_HPP
 
-#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/envelope.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/data/detail/map_inquiry.hpp>
 #include <peerkit/data/detail/request_router.hpp>
@@ -16,8 +17,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/membership/member_state.hpp>
-#include <peerkit/wire/detail/data/envelope.hpp>
+#include <peerkit/gossip/member_state.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -193,7 +193,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/data/impl/group.ipp>
+#    include <peerkit/data/detail/group.ipp>
 #endif
 
 #endif

@@ -11,7 +11,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/membership/member_state.hpp>
+#include <peerkit/gossip/member_state.hpp>
 
 #include <array>
 #include <chrono>

@@ -3,15 +3,15 @@
 #ifndef PEERKIT_DATA_DETAIL_MAP_INQUIRY_HPP
 #define PEERKIT_DATA_DETAIL_MAP_INQUIRY_HPP
 
-#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/envelope.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/error.hpp>
-#include <peerkit/wire/detail/data/envelope.hpp>
 
 #include <algorithm>
 #include <chrono>

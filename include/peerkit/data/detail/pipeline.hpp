@@ -7,7 +7,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/messaging/send_window.hpp>
+#include <peerkit/gossip/connections/send_window.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -114,7 +114,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/data/impl/pipeline.ipp>
+#    include <peerkit/data/detail/pipeline.ipp>
 #endif
 
 #endif

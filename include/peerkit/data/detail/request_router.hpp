@@ -94,7 +94,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/data/impl/request_router.ipp>
+#    include <peerkit/data/detail/request_router.ipp>
 #endif
 
 #endif

@@ -56,7 +56,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/endpoint_slices.ipp>
+#    include <peerkit/discovery/detail/endpoint_slices.ipp>
 #endif
 
 #endif

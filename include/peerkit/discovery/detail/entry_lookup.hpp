@@ -97,7 +97,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/entry_lookup.ipp>
+#    include <peerkit/discovery/detail/entry_lookup.ipp>
 #endif
 
 #endif

@@ -74,7 +74,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/entry_source.ipp>
+#    include <peerkit/discovery/detail/entry_source.ipp>
 #endif
 
 #endif

@@ -10,9 +10,9 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
+#include <peerkit/discovery/detail/lookup_counts.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/discovery/lookup_counts.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <algorithm>
@@ -162,7 +162,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/host_lookups.ipp>
+#    include <peerkit/discovery/detail/host_lookups.ipp>
 #endif
 
 #endif

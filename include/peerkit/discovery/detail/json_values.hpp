@@ -3,8 +3,8 @@
 #ifndef PEERKIT_DISCOVERY_DETAIL_JSON_VALUES_HPP
 #define PEERKIT_DISCOVERY_DETAIL_JSON_VALUES_HPP
 
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 

@@ -10,8 +10,8 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/wire/dns_message.hpp>
-#include <peerkit/wire/dns_name.hpp>
+#include <peerkit/wire/detail/dns_message.hpp>
+#include <peerkit/wire/detail/dns_name.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,12 +4,12 @@
 #define PEERKIT_DISCOVERY_DETAIL_PEER_WORDS_HPP
 
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/endpoint_hint.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/endpoint.hpp>
-#include <peerkit/core/endpoint_hint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/limits.hpp>
-#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/detail/peers_found.hpp>
@@ -127,7 +127,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/peer_words.ipp>
+#    include <peerkit/discovery/detail/peer_words.ipp>
 #endif
 
 #endif

@@ -144,7 +144,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/peers_table.ipp>
+#    include <peerkit/discovery/detail/peers_table.ipp>
 #endif
 
 #endif

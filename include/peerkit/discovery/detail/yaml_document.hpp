@@ -3,7 +3,7 @@
 #ifndef PEERKIT_DISCOVERY_DETAIL_YAML_DOCUMENT_HPP
 #define PEERKIT_DISCOVERY_DETAIL_YAML_DOCUMENT_HPP
 
-#include <peerkit/core/utf8.hpp>
+#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/peers_found.hpp>
 

@@ -7,50 +7,50 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/crypto/frame.hpp>
-#include <peerkit/crypto/signed_record.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/access_lists.hpp>
+#include <peerkit/gossip/connections/connection_table.hpp>
+#include <peerkit/gossip/connections/reordered_frames.hpp>
+#include <peerkit/gossip/connections/tcp_fallback.hpp>
+#include <peerkit/gossip/connections/transport.hpp>
 #include <peerkit/gossip/counters.hpp>
-#include <peerkit/gossip/detail/connections/connection_table.hpp>
-#include <peerkit/gossip/detail/connections/reordered_frames.hpp>
-#include <peerkit/gossip/detail/connections/tcp_fallback.hpp>
-#include <peerkit/gossip/detail/connections/transport.hpp>
-#include <peerkit/gossip/detail/detection/accusations.hpp>
-#include <peerkit/gossip/detail/detection/flap_log.hpp>
-#include <peerkit/gossip/detail/detection/prober.hpp>
-#include <peerkit/gossip/detail/detection/ring.hpp>
-#include <peerkit/gossip/detail/dissemination/digest_sync.hpp>
-#include <peerkit/gossip/detail/dissemination/entries.hpp>
-#include <peerkit/gossip/detail/dissemination/own_record.hpp>
-#include <peerkit/gossip/detail/dissemination/peer_selector.hpp>
-#include <peerkit/gossip/detail/dissemination/updates.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/detail/journal.hpp>
 #include <peerkit/gossip/detail/local_node.hpp>
-#include <peerkit/gossip/detail/messaging/broadcasts.hpp>
-#include <peerkit/gossip/detail/messaging/request_client.hpp>
-#include <peerkit/gossip/detail/messaging/request_server.hpp>
-#include <peerkit/gossip/detail/nat/dial_backs.hpp>
-#include <peerkit/gossip/detail/nat/known_relays.hpp>
-#include <peerkit/gossip/detail/nat/own_addresses.hpp>
-#include <peerkit/gossip/detail/nat/own_relays.hpp>
-#include <peerkit/gossip/detail/nat/path_selector.hpp>
-#include <peerkit/gossip/detail/nat/relay_server.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detail/signature_checker.hpp>
+#include <peerkit/gossip/detection/accusations.hpp>
+#include <peerkit/gossip/detection/flap_log.hpp>
+#include <peerkit/gossip/detection/prober.hpp>
+#include <peerkit/gossip/dissemination/digest_sync.hpp>
+#include <peerkit/gossip/dissemination/entries.hpp>
+#include <peerkit/gossip/dissemination/own_record.hpp>
+#include <peerkit/gossip/dissemination/peer_selector.hpp>
+#include <peerkit/gossip/dissemination/updates.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/member_view.hpp>
+#include <peerkit/gossip/members/contact_log.hpp>
+#include <peerkit/gossip/members/endpoint_index.hpp>
+#include <peerkit/gossip/members/plain_vector.hpp>
+#include <peerkit/gossip/members/ring.hpp>
+#include <peerkit/gossip/members/slot_index.hpp>
+#include <peerkit/gossip/members/source_cache.hpp>
+#include <peerkit/gossip/messaging/broadcasts.hpp>
+#include <peerkit/gossip/messaging/request_client.hpp>
+#include <peerkit/gossip/messaging/request_server.hpp>
 #include <peerkit/gossip/name_policy.hpp>
+#include <peerkit/gossip/nat/dial_backs.hpp>
+#include <peerkit/gossip/nat/known_relays.hpp>
+#include <peerkit/gossip/nat/own_addresses.hpp>
+#include <peerkit/gossip/nat/own_relays.hpp>
+#include <peerkit/gossip/nat/path_selector.hpp>
+#include <peerkit/gossip/nat/relay_server.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/membership/detail/contact_log.hpp>
-#include <peerkit/membership/detail/endpoint_index.hpp>
-#include <peerkit/membership/detail/plain_vector.hpp>
-#include <peerkit/membership/detail/slot_index.hpp>
-#include <peerkit/membership/detail/source_cache.hpp>
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/membership/suspicion.hpp>
+#include <peerkit/gossip/suspicion.hpp>
 #include <peerkit/wire/record.hpp>
 #include <peerkit/wire/stream.hpp>
 
@@ -142,7 +142,7 @@ protected:
         return std::max(tuning().probe_retry, response_timeout(at));
     }
 
-    /// @name SWIM state transitions (impl/engine_verdicts.ipp)
+    /// @name SWIM state transitions (engine_verdicts.ipp)
     /// @{
     /// Starts the member's suspicion timer, or shortens it if `accusers` are independent confirmations.
     PEERKIT_DECL void suspect(slot at, std::span<short_id const> accusers, cause why, short_id by = short_id{});
@@ -172,7 +172,7 @@ protected:
     PEERKIT_DECL void save_evidence(slot at) noexcept;
     /// @}
 
-    /// @name This node's lifecycle (impl/engine_running.ipp)
+    /// @name This node's lifecycle (engine_running.ipp)
     /// @{
     /// Signs this node's record with a new incarnation and gossips it.
     [[nodiscard]] PEERKIT_DECL result<void> announce_self(std::uint64_t incarnation, bool left);

@@ -9,15 +9,15 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
-#include <peerkit/gossip/detail/connections/frame_scheduler.hpp>
-#include <peerkit/gossip/detail/connections/stream_flow.hpp>
-#include <peerkit/gossip/detail/connections/stream_session.hpp>
+#include <peerkit/gossip/connections/frame_scheduler.hpp>
+#include <peerkit/gossip/connections/stream_flow.hpp>
+#include <peerkit/gossip/connections/stream_session.hpp>
 #include <peerkit/gossip/error.hpp>
+#include <peerkit/gossip/member_table.hpp>
+#include <peerkit/gossip/members/address_book.hpp>
+#include <peerkit/gossip/members/entry_store.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/membership/detail/address_book.hpp>
-#include <peerkit/membership/detail/entry_store.hpp>
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/wire/message.hpp>
+#include <peerkit/wire/detail/message.hpp>
 
 #include <array>
 #include <cstddef>

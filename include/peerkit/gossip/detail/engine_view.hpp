@@ -9,13 +9,13 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
-#include <peerkit/gossip/detail/detection/ring.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/members/contact_log.hpp>
+#include <peerkit/gossip/members/ring.hpp>
 #include <peerkit/gossip/outbox.hpp>
+#include <peerkit/gossip/suspicion.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/membership/detail/contact_log.hpp>
-#include <peerkit/membership/suspicion.hpp>
 
 #include <cstdint>
 #include <span>

@@ -7,7 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
-#include <peerkit/membership/detail/plain_vector.hpp>
+#include <peerkit/gossip/members/plain_vector.hpp>
 
 #include <cstddef>
 

@@ -9,17 +9,17 @@
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/connections/stream_session.hpp>
-#include <peerkit/gossip/detail/detection/load_factor.hpp>
+#include <peerkit/gossip/connections/stream_session.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
+#include <peerkit/gossip/detection/load_factor.hpp>
+#include <peerkit/gossip/members/address_book.hpp>
+#include <peerkit/gossip/members/plain_vector.hpp>
+#include <peerkit/gossip/members/shared_records.hpp>
 #include <peerkit/gossip/name_policy.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/membership/detail/address_book.hpp>
-#include <peerkit/membership/detail/plain_vector.hpp>
-#include <peerkit/membership/shared_records.hpp>
-#include <peerkit/wire/record_block.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
 
 #include <algorithm>
 #include <array>

@@ -7,7 +7,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/crypto/frame.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/pairing.hpp>
 #include <peerkit/crypto/sealing.hpp>
 #include <peerkit/crypto/signing.hpp>
@@ -17,9 +17,9 @@
 #include <peerkit/gossip/anti_entropy.hpp>
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/detector.hpp>
+#include <peerkit/gossip/member_table.hpp>
+#include <peerkit/gossip/suspicion.hpp>
 #include <peerkit/gossip/tunables.hpp>
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/membership/suspicion.hpp>
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/record.hpp>
 

@@ -5,7 +5,7 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/crypto/frame.hpp>
+#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/pairing.hpp>
 #include <peerkit/crypto/sealing.hpp>
 #include <peerkit/crypto/signing.hpp>
@@ -93,7 +93,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/policy_recorder.ipp>
+#    include <peerkit/gossip/detail/policy_recorder.ipp>
 #endif
 
 #endif

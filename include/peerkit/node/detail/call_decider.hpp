@@ -9,10 +9,10 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
-#include <peerkit/node/candidate_book.hpp>
+#include <peerkit/node/detail/candidate_book.hpp>
+#include <peerkit/node/detail/fallback_order.hpp>
+#include <peerkit/node/detail/known_candidate.hpp>
 #include <peerkit/node/discovery_schedule.hpp>
-#include <peerkit/node/fallback_order.hpp>
-#include <peerkit/node/known_candidate.hpp>
 #include <peerkit/node/provenance_set.hpp>
 
 #include <algorithm>
@@ -146,7 +146,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/call_decider.ipp>
+#    include <peerkit/node/detail/call_decider.ipp>
 #endif
 
 #endif

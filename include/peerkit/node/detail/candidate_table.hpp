@@ -9,8 +9,8 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/membership/detail/hash_index.hpp>
-#include <peerkit/node/known_candidate.hpp>
+#include <peerkit/gossip/members/hash_index.hpp>
+#include <peerkit/node/detail/known_candidate.hpp>
 #include <peerkit/node/provenance_set.hpp>
 
 #include <algorithm>
@@ -145,7 +145,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/candidate_table.ipp>
+#    include <peerkit/node/detail/candidate_table.ipp>
 #endif
 
 #endif

@@ -61,7 +61,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/discovery_log.ipp>
+#    include <peerkit/node/detail/discovery_log.ipp>
 #endif
 
 #endif

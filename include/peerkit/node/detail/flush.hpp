@@ -11,7 +11,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/gossip/error.hpp>
-#include <peerkit/membership/detail/plain_vector.hpp>
+#include <peerkit/gossip/members/plain_vector.hpp>
 #include <peerkit/wire/detail/flush_message.hpp>
 
 #include <algorithm>
@@ -109,7 +109,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/flush.ipp>
+#    include <peerkit/node/detail/flush.ipp>
 #endif
 
 #endif

@@ -67,7 +67,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/host_name_queue.ipp>
+#    include <peerkit/node/detail/host_name_queue.ipp>
 #endif
 
 #endif

@@ -8,9 +8,9 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/engine_core.hpp>
-#include <peerkit/membership/detail/hash_index.hpp>
-#include <peerkit/node/candidate_book.hpp>
-#include <peerkit/node/known_candidate.hpp>
+#include <peerkit/gossip/members/hash_index.hpp>
+#include <peerkit/node/detail/candidate_book.hpp>
+#include <peerkit/node/detail/known_candidate.hpp>
 #include <peerkit/node/remembered_peer.hpp>
 #include <peerkit/wire/record.hpp>
 
@@ -57,7 +57,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/recollection.ipp>
+#    include <peerkit/node/detail/recollection.ipp>
 #endif
 
 #endif

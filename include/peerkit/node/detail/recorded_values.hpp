@@ -4,10 +4,10 @@
 #define PEERKIT_NODE_DETAIL_RECORDED_VALUES_HPP
 
 #include <peerkit/core/address_class.hpp>
-#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>

@@ -3,17 +3,17 @@
 #ifndef PEERKIT_REGISTRY_DETAIL_ANSWER_READER_HPP
 #define PEERKIT_REGISTRY_DETAIL_ANSWER_READER_HPP
 
-#include <peerkit/core/base64.hpp>
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/base64.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/json_values.hpp>
 #include <peerkit/discovery/error.hpp>
+#include <peerkit/registry/detail/payload.hpp>
 #include <peerkit/registry/error.hpp>
 #include <peerkit/registry/node_row.hpp>
-#include <peerkit/registry/payload.hpp>
 #include <peerkit/registry/request.hpp>
 #include <peerkit/wire/record.hpp>
 

@@ -108,7 +108,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/json_reply.ipp>
+#    include <peerkit/registry/detail/json_reply.ipp>
 #endif
 
 #endif

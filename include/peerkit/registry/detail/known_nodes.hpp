@@ -88,7 +88,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/known_nodes.ipp>
+#    include <peerkit/registry/detail/known_nodes.ipp>
 #endif
 
 #endif

@@ -49,7 +49,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/listed_names.ipp>
+#    include <peerkit/registry/detail/listed_names.ipp>
 #endif
 
 #endif

@@ -107,7 +107,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/server_list.ipp>
+#    include <peerkit/registry/detail/server_list.ipp>
 #endif
 
 #endif

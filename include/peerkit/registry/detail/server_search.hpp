@@ -96,7 +96,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/registry/impl/server_search.ipp>
+#    include <peerkit/registry/detail/server_search.ipp>
 #endif
 
 #endif

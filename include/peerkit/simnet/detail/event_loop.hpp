@@ -5,8 +5,8 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/io/virtual_time.hpp>
-#include <peerkit/net/system.hpp>
+#include <peerkit/io/detail/system.hpp>
+#include <peerkit/io/detail/virtual_time.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/error_code.hpp>
@@ -89,7 +89,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/simnet/impl/event_loop.ipp>
+#    include <peerkit/simnet/detail/event_loop.ipp>
 #endif
 
 #endif

@@ -6,9 +6,9 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/rng.hpp>
+#include <peerkit/data/maps/disk/map_directory.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/simnet/disk.hpp>
-#include <peerkit/store/detail/map_directory.hpp>
 #include <peerkit/store/error.hpp>
 #include <peerkit/store/store.hpp>
 

@@ -4,7 +4,7 @@
 #define PEERKIT_SIMNET_DETAIL_PROCESS_HPP
 
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/io/unanswered_dials.hpp>
+#include <peerkit/io/detail/unanswered_dials.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/node/node_core.hpp>
 #include <peerkit/sim/birth.hpp>

@@ -6,8 +6,8 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/net/detail/io/virtual_host.hpp>
-#include <peerkit/net/node_timer.hpp>
+#include <peerkit/io/detail/virtual_host.hpp>
+#include <peerkit/io/node_timer.hpp>
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/simnet/detail/event_loop.hpp>
 #include <peerkit/simnet/detail/machine.hpp>

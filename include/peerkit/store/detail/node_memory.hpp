@@ -11,7 +11,7 @@
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/node/own_announcement.hpp>
+#include <peerkit/node/detail/own_announcement.hpp>
 #include <peerkit/node/remembered_peer.hpp>
 #include <peerkit/store/detail/discovery_scope.hpp>
 #include <peerkit/store/error.hpp>
@@ -111,7 +111,7 @@ template <typename Logic>
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/store/impl/node_memory.ipp>
+#    include <peerkit/store/detail/node_memory.ipp>
 #endif
 
 #endif

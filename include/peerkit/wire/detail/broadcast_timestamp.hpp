@@ -5,9 +5,9 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/wire/message.hpp>
-#include <peerkit/wire/record_block.hpp>
-#include <peerkit/wire/user_message.hpp>
+#include <peerkit/wire/detail/message.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
+#include <peerkit/wire/detail/user_message.hpp>
 
 #include <array>
 #include <cstddef>

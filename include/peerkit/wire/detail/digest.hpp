@@ -171,7 +171,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/wire/impl/digest.ipp>
+#    include <peerkit/wire/detail/digest.ipp>
 #endif
 
 #endif

@@ -3,8 +3,8 @@
 #ifndef PEERKIT_WIRE_DETAIL_FLUSH_MESSAGE_HPP
 #define PEERKIT_WIRE_DETAIL_FLUSH_MESSAGE_HPP
 
-#include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/wire/error.hpp>

@@ -9,9 +9,9 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/message.hpp>
+#include <peerkit/wire/detail/record_block.hpp>
 #include <peerkit/wire/envelope.hpp>
-#include <peerkit/wire/message.hpp>
-#include <peerkit/wire/record_block.hpp>
 
 #include <array>
 #include <cstddef>
@@ -85,7 +85,7 @@ struct hidden_block {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/wire/impl/path_messages.ipp>
+#    include <peerkit/wire/detail/path_messages.ipp>
 #endif
 
 #endif

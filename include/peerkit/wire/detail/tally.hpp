@@ -7,8 +7,8 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/error.hpp>
-#include <peerkit/wire/message.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -6,9 +6,9 @@
 
 #include "unit/crypto/golden.hpp"
 
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/identity.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 
 using namespace peerkit;
 using crypto::ed25519_identity;

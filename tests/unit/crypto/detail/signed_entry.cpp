@@ -7,9 +7,9 @@
 #include "unit/crypto/golden.hpp"
 
 #include <peerkit/crypto/detail/signed_broadcast.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/identity.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 
 #include <string>
 

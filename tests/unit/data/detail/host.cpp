@@ -2,7 +2,7 @@
 // Tests of the contract between a machine and its host.
 #include <peerkit/data/detail/host.hpp>
 
-#include <peerkit/data/detail/replica/replicated_machine.hpp>
+#include <peerkit/data/maps/replica/replicated_machine.hpp>
 
 #include <doctest/doctest.h>
 

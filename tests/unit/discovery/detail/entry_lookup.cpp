@@ -2,7 +2,7 @@
 // Tests of the way from written entries to candidates, driven by hand: no resolver, no network.
 #include <peerkit/discovery/detail/entry_lookup.hpp>
 
-#include <peerkit/discovery/peers_text.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 
 #include <doctest/doctest.h>
 

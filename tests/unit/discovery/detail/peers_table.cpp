@@ -3,7 +3,7 @@
 #include <peerkit/discovery/detail/peers_table.hpp>
 
 #include <peerkit/core/limits.hpp>
-#include <peerkit/discovery/peers_text.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 
 #include <doctest/doctest.h>
 

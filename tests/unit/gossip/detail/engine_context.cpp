@@ -2,7 +2,7 @@
 // Tests of what the engine offers its components: sending, member lookup and limits.
 #include <peerkit/gossip/detail/engine_context.hpp>
 
-#include <peerkit/gossip/detail/messaging/sendable.hpp>
+#include <peerkit/gossip/messaging/sendable.hpp>
 
 #include <doctest/doctest.h>
 

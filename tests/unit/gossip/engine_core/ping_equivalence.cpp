@@ -2,7 +2,7 @@
 // Gives the same random traffic to engines with and without the fast path for pings, and compares them.
 #include <peerkit/gossip/engine_core.hpp>
 
-#include <peerkit/gossip/output_digest.hpp>
+#include <peerkit/gossip/detail/output_digest.hpp>
 
 #include <doctest/doctest.h>
 

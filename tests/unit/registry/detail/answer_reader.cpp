@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include <peerkit/registry/detail/api_format.hpp>
+#include <peerkit/registry_server/detail/api_format.hpp>
 #include <support/signed_rows.hpp>
 
 #include <cstddef>

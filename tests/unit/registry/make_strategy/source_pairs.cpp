@@ -4,7 +4,7 @@
 
 #include "support/registry_life.hpp"
 
-#include <peerkit/core/base64.hpp>
+#include <peerkit/core/detail/base64.hpp>
 #include <peerkit/discovery/all_of.hpp>
 #include <peerkit/discovery/first_of.hpp>
 #include <peerkit/discovery/make_strategy.hpp>

@@ -2,8 +2,8 @@
 // Timers and clocks behave alike on real and simulated executors.
 #include <peerkit/simnet/cluster.hpp>
 
+#include <peerkit/io/node_timer.hpp>
 #include <peerkit/net/health_checks.hpp>
-#include <peerkit/net/node_timer.hpp>
 
 #include <asio/bind_cancellation_slot.hpp>
 #include <asio/co_spawn.hpp>

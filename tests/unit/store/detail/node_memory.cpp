@@ -5,8 +5,8 @@
 #include <peerkit/crypto/revocation.hpp>
 
 #include <peerkit/core/rng.hpp>
+#include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/crypto/fake.hpp>
-#include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/node/node_logic.hpp>
 

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include <peerkit/net/error.hpp>
+#include <peerkit/io/error.hpp>
 
 using namespace peerkit;
 

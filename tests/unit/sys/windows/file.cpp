@@ -6,8 +6,8 @@
 
 #include <doctest/doctest.h>
 
-#include <peerkit/net/detail/http/http_exchange.hpp>
-#include <peerkit/net/detail/io/file_read.hpp>
+#include <peerkit/http/detail/http_exchange.hpp>
+#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/store/detail/state_directory.hpp>
 
 #include <array>

@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-#include <peerkit/net/command.hpp>
+#include <peerkit/io/detail/command.hpp>
 
 #include <string>
 #include <vector>

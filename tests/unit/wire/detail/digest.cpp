@@ -10,8 +10,8 @@
 #include <array>
 #include <vector>
 
-#include <peerkit/membership/member_table.hpp>
-#include <peerkit/wire/message.hpp>
+#include <peerkit/gossip/member_table.hpp>
+#include <peerkit/wire/detail/message.hpp>
 
 using namespace peerkit;
 using wire::listed;

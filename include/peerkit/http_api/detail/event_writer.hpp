@@ -1,0 +1,79 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Writes the events of a node as lines of text and as JSON, with the names of members.
+#ifndef PEERKIT_HTTP_API_DETAIL_EVENT_WRITER_HPP
+#define PEERKIT_HTTP_API_DETAIL_EVENT_WRITER_HPP
+
+#include <peerkit/core/detail/json_writer.hpp>
+#include <peerkit/core/node_id.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/event.hpp>
+#include <peerkit/net/node_base.hpp>
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// Returns the present time in UTC, such as "2026-01-02T03:04:05.678Z".
+[[nodiscard]] PEERKIT_DECL std::string wall_time();
+
+/// Writes events of a node for logs. Events have the ids of members only, so this class remembers the names.
+/// It also remembers what members announce, to say what an update has changed.
+/// @par Example
+/// @code
+/// net::event_writer writer;
+/// node.on_event([&](gossip::event const& e) {
+///     writer.follow(node, e);
+///     log(writer.text(e)); // "dead  db1 [8c1f0a..]  192.0.2.1:9000  (accused by db2)"
+/// });
+/// @endcode
+class event_writer {
+public:
+    /// Notes the name and description of the event's member. Call it with each event, before `text` or `fields`.
+    PEERKIT_DECL void follow(node_base const& of, gossip::event const& what);
+    /// Sets the name of a member.
+    PEERKIT_DECL void remember(node_id const& id, std::string name);
+
+    /// Returns an event as one line of text, without a time.
+    [[nodiscard]] PEERKIT_DECL std::string text(gossip::event const& what) const;
+    /// Writes an event as fields of a JSON object, such as `"event":"dead","name":"db1"`. The caller opens and closes
+    /// the object.
+    PEERKIT_DECL void fields(json_writer& out, gossip::event const& what) const;
+    /// Returns the name of a member; if it is not known, the id in hexadecimal digits.
+    [[nodiscard]] PEERKIT_DECL std::string name_of(short_id member) const;
+
+    /// Notes what a member announces now. `follow` does that for other members; there is no event for the node itself.
+    PEERKIT_DECL void observe(member_info const& member);
+    /// Returns how long a service of a member has had its health, as far as this object has observed it.
+    [[nodiscard]] PEERKIT_DECL duration health_age(member_info const& member, std::string_view service) const;
+
+private:
+    struct observed {
+        description about;
+        std::map<std::string, time_point, std::less<>> health_since; ///< by service
+    };
+
+    struct naming {
+        std::string name, former;
+        time_point changed{};
+    };
+
+    std::unordered_map<short_id, naming> names_;
+    std::unordered_map<short_id, observed> members_;
+    std::vector<std::string> changes_; ///< of the latest event, as sentences
+    short_id removed_{};               ///< by the latest event
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/http_api/detail/event_writer.ipp>
+#endif
+
+#endif

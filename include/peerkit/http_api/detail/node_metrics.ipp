@@ -1,0 +1,246 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/node_metrics.hpp.
+#ifndef PEERKIT_HTTP_API_DETAIL_NODE_METRICS_IPP
+#define PEERKIT_HTTP_API_DETAIL_NODE_METRICS_IPP
+
+#include <peerkit/core/detail/ascii.hpp>
+#include <peerkit/core/detail/json_writer.hpp>
+#include <peerkit/discovery/candidate.hpp>
+#include <peerkit/gossip/contact_error.hpp>
+#include <peerkit/gossip/detail/refusal_name.hpp>
+#include <peerkit/net/node_metrics.hpp>
+#include <peerkit/sys/host.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+namespace detail {
+
+inline void write_membership(node_base const& of, metrics_writer& out) {
+    out.gauge("members", "Members by state, this node included.");
+    for (std::size_t i = 0; i < 4; ++i) {
+        auto const state = static_cast<membership::member_state>(i);
+        out.sample(of.count(state), {{"state", membership::to_string(state)}});
+    }
+    out.counter("events", "Events by kind.");
+    for (std::size_t i = 0; i < gossip::event_kind_count; ++i) {
+        auto const kind = static_cast<gossip::event_kind>(i);
+        out.sample(of.count(kind), {{"kind", gossip::to_string(kind)}});
+    }
+    out.gauge("ready", "1 if ready; 0 while its maps sync, or a misconfiguration isolates this node.")
+        .sample(of.ready() ? 1 : 0);
+    out.gauge("troubles", "Current problems with connectivity and maps.").sample(of.troubles().size());
+}
+
+/// The dead come first. All nodes choose the same members, so that an alert can count how many nodes agree.
+inline void write_absent(node_base const& of, metrics_writer& out) {
+    constexpr std::size_t most = 64;
+    using membership::member_state;
+    std::set<std::tuple<bool, node_id, member_state, std::string>> absent;
+    (void)of.ids({.departed = true, .where = [&](gossip::member_view const& m) {
+                      if (m.state() == member_state::alive) return false;
+                      absent.emplace(m.state() != member_state::dead, m.id(), m.state(), m.record().name());
+                      if (absent.size() > most) absent.erase(std::prev(absent.end()));
+                      return false;
+                  }});
+    out.gauge("member_state", "1 for each member that is not alive; at most 64, the dead first.");
+    for (auto const& [later, id, state, name] : absent)
+        out.sample(1, {{"member", name}, {"id", id.to_string()}, {"state", membership::to_string(state)}});
+}
+
+/// What the operator has to look at.
+[[nodiscard]] inline std::string_view cause_label(error const& why) noexcept {
+    using enum gossip::contact_error;
+    if (why == other_network_key || why == other_is_open || why == other_is_closed) return "network_key";
+    if (why == other_network_name) return "network_name";
+    if (why == closed_unanswered) return "rejected";
+    if (why == identity_in_use) return "identity";
+    if (why == older_version || why == newer_version || why == older_release) return "version";
+    if (why == datagrams_blocked || why == no_datagrams) return "datagrams";
+    if (why == unreachable_address || why == double_address) return "address";
+    if (why == no_relay) return "path";
+    return "connection";
+}
+
+inline void write_peer_problems(node_base const& of, metrics_writer& out) {
+    std::set<std::pair<std::string, std::string_view>> problems;
+    for (peerkit::node::trouble const& one : of.troubles()) {
+        if (!one.has_peer()) continue;
+        problems.emplace(one.where.port != 0 ? one.where.to_string() : one.where.address.to_string(),
+                         cause_label(one.why));
+    }
+    out.gauge("peer_problem", "1 for each address with a connectivity problem, by cause.");
+    for (auto const& [peer, cause] : problems) out.sample(1, {{"peer", peer}, {"cause", cause}});
+}
+
+inline void write_process(std::chrono::system_clock::time_point started, metrics_writer& out) {
+    namespace chrono = std::chrono;
+    out.set_prefix("process");
+    out.gauge("start_time_seconds", "Process start time, in seconds since the Unix epoch.")
+        .seconds(chrono::duration_cast<chrono::milliseconds>(started.time_since_epoch()));
+    if (auto const used = sys::processor_time())
+        out.counter("cpu_seconds", "CPU time used by the process, in seconds.").seconds(*used);
+    if (auto const bytes = sys::resident_bytes())
+        out.gauge("resident_memory_bytes", "Resident memory, in bytes.").sample(*bytes);
+    if (auto const open = sys::open_descriptors()) out.gauge("open_fds", "Open file descriptors.").sample(*open);
+    if (auto const limit = sys::descriptor_limit())
+        out.gauge("max_fds", "Maximum number of open file descriptors.").sample(*limit);
+}
+
+inline void write_probes(gossip::counters const& c, metrics_writer& out) {
+    out.counter("probes", "Probes sent to other members.").sample(c.probes);
+    out.counter("probes_not_answered", "Probes with no direct acknowledgement, by outcome.");
+    out.sample(c.probes_by_helper, {{"instead", "answer through a member"}});
+    out.sample(c.probes_by_stream, {{"instead", "answer on a stream"}});
+    out.sample(c.probes_failed, {{"instead", "nothing"}});
+    out.histogram("round_trip_seconds", "Round-trip time of this node's pings.", gossip::round_trip_counts::bounds,
+                  c.round_trips.counts, c.round_trips.sum);
+    out.counter("pauses", "Process stalls longer than pause_gap.");
+    out.sample(c.pauses);
+    out.counter("late_timers", "Timers that fired over a quarter of a probe period late.").sample(c.late_timers);
+    out.counter("late_acks", "Acknowledgements that arrived after their probe had failed.").sample(c.late_acks);
+    out.counter("verdicts_withdrawn", "Suspicions and deaths that this node took back after being cut off.")
+        .sample(c.verdicts_withdrawn);
+    out.counter("sessions_renewed", "New sessions after a snapshot revert or a long pause.").sample(c.sessions_renewed);
+}
+
+inline void write_traffic(gossip::counters const& c, traffic const& t, metrics_writer& out) {
+    out.counter("datagrams", "Datagrams by direction.");
+    out.sample(t.datagrams_received, {{"direction", "received"}}).sample(t.datagrams_sent, {{"direction", "sent"}});
+    out.counter("bytes", "Payload bytes by transport and direction.");
+    out.sample(t.bytes_received, {{"transport", "datagrams"}, {"direction", "received"}});
+    out.sample(t.bytes_sent, {{"transport", "datagrams"}, {"direction", "sent"}});
+    out.sample(t.stream_bytes_received, {{"transport", "streams"}, {"direction", "received"}});
+    out.sample(t.stream_bytes_sent, {{"transport", "streams"}, {"direction", "sent"}});
+    out.counter("datagrams_lost", "Datagrams dropped locally, by cause.");
+    out.sample(t.send_errors, {{"cause", "refused by the system"}}).sample(t.unreachable, {{"cause", "other family"}});
+    out.sample(t.queue_overflows, {{"cause", "full queue"}}).sample(t.oversize, {{"cause", "too large"}});
+    out.gauge("streams", "Open TCP connections.").sample(t.streams_open);
+    out.counter("streams_failed", "Failed TCP connections, by cause.");
+    out.sample(t.streams_dial_failed, {{"cause", "no answer"}}).sample(t.streams_refused, {{"cause", "too many"}});
+    out.sample(t.streams_broken, {{"cause", "broken"}}).sample(t.accept_errors, {{"cause", "not accepted"}});
+    out.counter("compression_saved_bytes", "Bytes saved by compression.").sample(c.bytes_saved);
+    out.counter("relayed_bytes", "Bytes relayed for other members.").sample(c.bytes_relayed);
+    out.counter("relayed_streams", "TCP connections relayed for other members.").sample(c.streams_relayed);
+    out.gauge("stream_queue_bytes", "Bytes queued on TCP connections.").sample(t.stream_bytes_waiting);
+}
+
+inline void write_work(gossip::counters const& c, metrics_writer& out) {
+    out.counter("signatures_checked", "Signatures checked.").sample(c.signatures_checked);
+    out.counter("comparisons", "Anti-entropy rounds with other members.").sample(c.comparisons);
+    out.counter("records_repaired", "Records sent by anti-entropy repair.").sample(c.records_repaired);
+    out.counter("messages", "Messages received from other members, by kind.");
+    out.sample(c.broadcasts_delivered, {{"kind", "broadcast"}}).sample(c.messages_delivered, {{"kind", "direct"}});
+    out.counter("refused", "Packets and records that this node refused, by reason (gossip_error).");
+    out.sample(c.malformed, {{"reason", "malformed"}});
+    for (std::size_t i = 1; i < c.refusals.size(); ++i)
+        out.sample(c.refusals[i], {{"reason", gossip::refusal_name(static_cast<gossip::gossip_error>(i))}});
+}
+
+inline void write_discovery(node_base const& of, metrics_writer& out) {
+    std::array<std::uint64_t, 32> known{}, answered{};
+    for (candidate_info const& c : of.candidates()) {
+        c.sources.for_each([&](discovery::provenance from) {
+            ++known[static_cast<std::size_t>(from)];
+            if (c.last == peerkit::node::call_result::answered) ++answered[static_cast<std::size_t>(from)];
+        });
+    }
+    out.counter("discovery_runs", "Discovery runs.").sample(of.sockets().discovery_runs);
+    auto const by_source = [&](std::array<std::uint64_t, 32> const& counts) {
+        for (std::size_t i = 0; i <= static_cast<std::size_t>(discovery::provenance::command); ++i)
+            out.sample(counts[i], {{"source", to_string(static_cast<discovery::provenance>(i))}});
+    };
+    out.gauge("peers_known", "Known peer addresses, by source.");
+    by_source(known);
+    out.gauge("peers_answered", "Peer addresses that responded to the latest attempt, by source.");
+    by_source(answered);
+}
+
+/// "zone-a" as Prometheus wants names of labels: "zone_a".
+[[nodiscard]] inline std::string label_name(std::string_view key) {
+    std::string made = "__meta_peerkit_label_";
+    for (char const c : key) made += peerkit::detail::is_alphanumeric(c) ? c : '_';
+    return made;
+}
+
+inline void write_node(node_base const& of, metrics_writer& out) {
+    description const& self = of.self();
+    out.info("This node.", {{"name", self.name}, {"id", of.id().to_string()}, {"version", self.version}});
+    write_membership(of, out);
+    write_absent(of, out);
+    write_peer_problems(of, out);
+    write_probes(of.counters(), out);
+    write_traffic(of.counters(), of.sockets(), out);
+    write_work(of.counters(), out);
+    write_discovery(of, out);
+    out.gauge("updates_queued", "Updates in the gossip queue.").sample(of.queued());
+    out.gauge("load_factor", "Factor by which this node stretches its membership timers; above 1 under overload.")
+        .sample(of.load_factor());
+    if (!self.services.empty()) out.gauge("service_health", "1 for each local service, labelled with its health.");
+    for (service const& s : self.services)
+        out.sample(1, {{"service", s.name}, {"port", std::to_string(s.port)}, {"health", to_string(s.health)}});
+    auto const memory = of.memory();
+    out.counter("saves", "Saves of this node's state.").sample(memory.saves);
+    out.gauge("store_failing", "1 while this node cannot save its state.").sample(memory.trouble ? 1 : 0);
+}
+
+} // namespace detail
+
+PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format) {
+    metrics_writer out{"peerkit_node", format};
+    detail::write_node(of, out);
+    return std::move(out).text();
+}
+
+PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
+                                      std::chrono::system_clock::time_point started) {
+    return metrics_text(of, format, started, [](metrics_writer&) {});
+}
+
+PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
+                                      std::chrono::system_clock::time_point started,
+                                      std::function<void(metrics_writer&)> const& add) {
+    metrics_writer out{"peerkit_node", format};
+    detail::write_node(of, out);
+    add(out);
+    detail::write_process(started, out);
+    return std::move(out).text();
+}
+
+PEERKIT_DECL std::string scrape_targets(std::span<member_info const> members) {
+    json_writer out;
+    out.open('[');
+    for (member_info const& m : members) {
+        if (m.about.api_port == 0 || m.state > membership::member_state::suspect) continue;
+        out.open('{').key("targets").open('[');
+        out.value(ip_endpoint{m.endpoint.address, m.about.api_port}.to_string()).close(']');
+        out.key("labels").open('{').key("__meta_peerkit_name").value(m.name);
+        out.key("__meta_peerkit_id").value(m.id.to_string()).key("__meta_peerkit_version").value(m.about.version);
+        std::string roles = ",";
+        for (std::string const& role : m.about.roles) (roles += role) += ',';
+        out.key("__meta_peerkit_roles").value(roles);
+        std::vector<std::string> named;
+        for (label const& l : m.about.labels) {
+            std::string name = detail::label_name(l.key);
+            if (std::find(named.begin(), named.end(), name) != named.end()) continue; // "a-b" beside "a.b"
+            out.key(name).value(l.value);
+            named.push_back(std::move(name));
+        }
+        out.close('}').close('}');
+    }
+    return std::move(out.close(']')).text();
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,66 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Debounces membership events into batches of changes.
+#ifndef PEERKIT_NODE_IO_CHANGE_FEED_HPP
+#define PEERKIT_NODE_IO_CHANGE_FEED_HPP
+
+#include <peerkit/core/clock.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/member_changes.hpp>
+#include <peerkit/io/cancellation.hpp>
+#include <peerkit/io/detail/convert.hpp>
+#include <peerkit/io/detail/system.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/error.hpp>
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// Drives `gossip::member_changes` with a timer, and passes each due batch to a handler until `close`.
+class change_feed : public std::enable_shared_from_this<change_feed> {
+public:
+    using handler = std::function<void(std::span<gossip::member_change const>)>; ///< `changes_handler`
+
+    change_feed(asio::any_io_executor const& executor, handler on_batch, gossip::member_changes::options const& options)
+        : timer_{executor}, on_batch_{std::move(on_batch)}, changes_{options} {}
+
+    void push(gossip::event const& event) {
+        changes_.add(event, timer_.now());
+        if (changes_.due() != never && !is_armed_) arm_timer();
+    }
+    void close() {
+        on_batch_ = nullptr;
+        timer_.cancel();
+    }
+
+private:
+    void arm_timer() {
+        is_armed_ = true;
+        timer_.expires_at(changes_.due());
+        timer_.async_wait([self = shared_from_this()](asio::error_code) { self->on_timer(); });
+    }
+    void on_timer() {
+        is_armed_ = false;
+        if (!on_batch_) return;
+        if (changes_.due() > timer_.now()) return arm_timer(); // later events have postponed the batch
+        auto const batch = changes_.take();
+        auto const on_batch = on_batch_; // a copy, because the handler may close this feed
+        if (!batch.empty()) on_batch(batch);
+    }
+
+    node_timer timer_;
+    handler on_batch_;
+    gossip::member_changes changes_;
+    bool is_armed_ = false;
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

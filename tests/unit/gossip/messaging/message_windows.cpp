@@ -1,0 +1,182 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of which broadcasts were received or lost: windows against a set that forgets nothing, budgets, and the cap.
+#include <peerkit/gossip/messaging/message_windows.hpp>
+
+#include <doctest/doctest.h>
+
+#include <peerkit/core/rng.hpp>
+
+#include <set>
+#include <utility>
+
+using namespace peerkit;
+using gossip::message_window;
+using gossip::message_windows;
+using std::chrono::seconds;
+
+namespace {
+constexpr time_point start = time_point{} + seconds{1000};
+message_windows few(std::size_t capacity = 4) { return {capacity, seconds{60}, 10, 20}; }
+} // namespace
+
+TEST_CASE("a sequence is fresh exactly once, whatever the order, and each one that stays away is lost") {
+    seeded_rng rng{3};
+    for (int round = 0; round < 50; ++round) {
+        message_window window;
+        std::set<std::uint64_t> received{1};
+        window.mark(1, 1, start);
+        for (std::size_t i = 0; i < message_window::most_gaps; ++i) {
+            std::uint64_t const jump = (rng() & 63U) == 0 ? uniform(rng, std::uint64_t{6000}) : 0;
+            std::uint64_t const top = *received.rbegin() + 3 + jump;
+            std::uint64_t const sequence = 1 + top - std::min(top, uniform(rng, std::uint64_t{300}));
+            REQUIRE(window.fresh(1, sequence) == received.insert(sequence).second);
+            window.mark(1, sequence, start);
+            REQUIRE_FALSE(window.fresh(1, sequence));
+        }
+        CHECK(window.take_lost() == 0);
+        window.give_up(start);
+        CHECK(window.take_lost() == *received.rbegin() - received.size());
+    }
+}
+
+TEST_CASE("a gap is lost and not fresh any more once it is given up") {
+    message_window window;
+    window.mark(1, 10, start);
+    window.mark(1, 15, start + seconds{1});
+    window.mark(1, 20, start + seconds{2});
+    CHECK(window.oldest_gap() == start);
+    SUBCASE("for its age") {
+        window.give_up(start + seconds{1});
+        CHECK(window.take_lost() == 4); // those below 10 may be older than this node
+        CHECK(window.fresh(1, 16));
+    }
+    SUBCASE("for a newer session") {
+        window.mark(2, 1, start + seconds{3});
+        CHECK(window.take_lost() == 8);
+    }
+    SUBCASE("for too many newer gaps") {
+        for (std::uint64_t i = 1; i < message_window::most_gaps; ++i) window.mark(1, 20 + 2 * i, start + seconds{3});
+        CHECK(window.take_lost() == 4);
+    }
+    CHECK_FALSE(window.fresh(1, 11));
+    CHECK(window.take_lost() == 0);
+}
+
+TEST_CASE("a broadcast that is withheld from the application is lost only if an earlier one was delivered") {
+    message_window window;
+    window.mark(1, 1, start, false);
+    window.mark(1, 2, start);
+    CHECK(window.take_lost() == 0);
+    window.mark(1, 3, start, false);
+    CHECK(window.take_lost() == 1);
+}
+
+TEST_CASE("what was sent before a broadcast that is older than this node is not fresh, and not lost") {
+    message_window window;
+    window.mark(1, 20, start);
+    window.mark(1, 10, start, false);
+    CHECK_FALSE(window.fresh(1, 9));
+    CHECK(window.fresh(1, 11));
+    CHECK(window.take_lost() == 0);
+}
+
+TEST_CASE("each awaited broadcast is delivered or lost once, whenever the tallies arrive") {
+    seeded_rng rng{4};
+    for (int round = 0; round < 500; ++round) {
+        message_window window;
+        std::uint64_t const first = 1 + uniform(rng, std::uint64_t{20});
+        std::uint64_t delivered = 0;
+        for (std::uint64_t last = first; last < 60; ++last) {
+            std::uint64_t const sequence = first + uniform(rng, last - first + 1);
+            if (rng() % 3 == 0 && window.fresh(1, sequence)) {
+                window.mark(1, sequence, start);
+                ++delivered;
+            }
+            if (rng() % 20 == 0) window.await(1, first, last, start);
+            if (rng() % 10 == 0) window.give_up(start);
+        }
+        window.await(1, first, 60, start);
+        window.give_up(start);
+        REQUIRE(delivered + window.take_lost() == 61 - first);
+    }
+}
+
+TEST_CASE("broadcasts that were received before their origin was evicted are not reported as lost") {
+    message_windows all = few(1);
+    auto const receive = [&](short_id origin, std::uint64_t sequence, seconds when) {
+        REQUIRE(all.take(origin, start + when));
+        all.mark(origin, 1, sequence, start + when);
+    };
+    receive(short_id{1}, 1, seconds{0});
+    receive(short_id{2}, 1, seconds{100});
+    all.await(short_id{1}, 1, 1, 1, start + seconds{200});
+    receive(short_id{1}, 2, seconds{300});
+    all.await(short_id{1}, 1, 1, 3, start + seconds{300});
+    std::uint64_t lost = 0;
+    all.give_up(start + seconds{400}, [&](short_id, std::uint64_t count) { lost += count; });
+    CHECK(lost == 1); // the third
+}
+
+TEST_CASE("a new session begins a new window, and the old one is over") {
+    message_window window;
+    window.mark(5, 100, start);
+    CHECK_FALSE(window.fresh(5, 100));
+    CHECK(window.fresh(6, 1));
+    CHECK_FALSE(window.fresh(4, 1000));
+    window.mark(6, 1, start);
+    CHECK(window.fresh(6, 100));
+    CHECK_FALSE(window.fresh(5, 101));
+    message_windows all = few();
+    REQUIRE(all.take(short_id{1}, start));
+    all.mark(short_id{1}, 6, 1, start);
+    CHECK(all.stale(short_id{1}, 5));
+    CHECK_FALSE(all.stale(short_id{1}, 6));
+    CHECK_FALSE(all.stale(short_id{2}, 5));
+}
+
+TEST_CASE("of an offer exactly what was not heard is missing") {
+    message_windows all = few();
+    wire::broadcast_range const offered{short_id{1}, 9, 70, ~std::uint64_t{0}, false};
+    CHECK(all.missing(offered) == ~std::uint64_t{0});
+    REQUIRE(all.take(short_id{1}, start));
+    all.mark(short_id{1}, 9, 70, start);
+    all.mark(short_id{1}, 9, 68, start);
+    CHECK(all.missing(offered) == (~std::uint64_t{0} ^ 5U));
+    CHECK(all.missing({short_id{1}, 9, 70, 5, false}) == 0);
+    CHECK(all.missing({short_id{1}, 8, 70, 5, false}) == 0);
+    CHECK(all.missing({short_id{1}, 10, 70, 5, false}) == 5);
+    CHECK(all.missing({short_id{1}, 9, 400, 1, false}) == 1);
+}
+
+TEST_CASE("an origin that says more than its budget has to wait, the others do not") {
+    message_windows all = few();
+    int taken = 0;
+    for (int i = 0; i < 100; ++i) {
+        bool const ready = all.ready(short_id{1}, start);
+        bool const took = all.take(short_id{1}, start);
+        CHECK(ready == took);
+        taken += took ? 1 : 0;
+    }
+    CHECK(taken == 20);
+    CHECK(all.take(short_id{2}, start));
+    CHECK_FALSE(all.take(short_id{1}, start));
+    CHECK(all.take(short_id{1}, start + seconds{1}));
+}
+
+TEST_CASE("at the cap only an origin that has been silent for long makes room") {
+    message_windows all = few(3);
+    for (std::uint64_t i = 1; i <= 3; ++i) {
+        REQUIRE(all.take(short_id{i}, start + seconds{i}));
+        all.mark(short_id{i}, 1, 1, start);
+    }
+    CHECK_FALSE(all.ready(short_id{9}, start + seconds{60}));
+    CHECK_FALSE(all.take(short_id{9}, start + seconds{60}));
+    CHECK(all.fresh(short_id{9}, 1, 1));
+    CHECK_FALSE(all.fresh(short_id{1}, 1, 1));
+    CHECK(all.ready(short_id{9}, start + seconds{61}));
+    CHECK(all.take(short_id{9}, start + seconds{61}));
+    CHECK(all.size() == 3);
+    CHECK(all.fresh(short_id{1}, 1, 1));
+    CHECK_FALSE(all.fresh(short_id{2}, 1, 1));
+    CHECK(all.check_invariants() == 0);
+}

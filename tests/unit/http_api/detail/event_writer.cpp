@@ -1,0 +1,125 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of how events are written.
+#include <peerkit/http_api/detail/event_writer.hpp>
+
+#include "unit/net/nodes.hpp"
+
+#include <asio/io_context.hpp>
+#include <doctest/doctest.h>
+
+#include <string>
+#include <utility>
+
+using namespace net_test;
+using peerkit::net::event_writer;
+
+namespace {
+
+peerkit::node_id id_of(unsigned char first) {
+    std::array<std::byte, 32> bytes{};
+    bytes[0] = static_cast<std::byte>(first);
+    return peerkit::node_id{bytes};
+}
+
+event death() {
+    event what;
+    what.kind = event_kind::member_dead;
+    what.subject = id_of(1);
+    what.why = peerkit::gossip::cause::accused;
+    what.by = id_of(2).short_id();
+    return what;
+}
+
+std::string json_of(event_writer const& writer, event const& what) {
+    peerkit::json_writer out;
+    writer.fields(out.open('{'), what);
+    return std::move(out.close('}')).text();
+}
+
+} // namespace
+
+TEST_CASE("an event names the members that are known, and the others by their ids") {
+    event_writer writer;
+    CHECK(writer.text(death()) == "dead  0100000000000000 [0100000000000000]  (accused by 0200000000000000)");
+    writer.remember(id_of(1), "db1");
+    writer.remember(id_of(2), "db2");
+    CHECK(writer.text(death()) == "dead  db1 [0100000000000000]  (accused by db2)");
+    CHECK(json_of(writer, death()).starts_with(R"({"event":"dead","name":"db1","id":"0100)"));
+    CHECK(json_of(writer, death()).ends_with(R"("cause":"accused","by":"db2"})"));
+}
+
+TEST_CASE("the text of a joined event leaves out the connection's address, and its JSON keeps it") {
+    event joined = death();
+    joined.kind = event_kind::joined;
+    joined.where = {*peerkit::ip_address::parse("192.0.2.7"), 51234};
+    event_writer const writer;
+    CHECK(writer.text(joined).find("51234") == std::string::npos);
+    CHECK(json_of(writer, joined).find(R"("endpoint":"192.0.2.7:51234")") != std::string::npos);
+}
+
+TEST_CASE("a member keeps its name for the event of its removal, and no longer") {
+    asio::io_context loop;
+    node of = make(loop.get_executor(), quick("a"));
+    event_writer writer;
+    writer.remember(id_of(1), "db1");
+    event removal = death();
+    removal.kind = event_kind::member_removed;
+    writer.follow(of, removal);
+    CHECK(writer.name_of(id_of(1).short_id()) == "db1");
+    writer.follow(of, event{});
+    CHECK(writer.name_of(id_of(1).short_id()) == "0100000000000000");
+}
+
+TEST_CASE("the wall clock is written as RFC 3339 has it") {
+    std::string const now = peerkit::net::wall_time();
+    CHECK(now.size() == std::string_view{"2026-01-02T03:04:05.678Z"}.size());
+    CHECK(now.starts_with("20"));
+    CHECK(now.ends_with("Z"));
+}
+
+TEST_CASE("the event of an update says what has changed") {
+    three_nodes s;
+    event_writer writer;
+    std::string line, json;
+    REQUIRE(s.b.edit([](peerkit::description& self) {
+        self.services = {{"sql", 5432}, {"web", 80, "", peerkit::service_health::passing}};
+        self.labels = {{"old", "1"}, {"zone", "a"}};
+    }));
+    REQUIRE(eventually(s.loop, [&] { return !s.a.find(s.b.id())->about.services.empty(); }));
+    writer.observe(*s.a.find(s.b.id()));
+    s.a.on_event([&](event const& what) {
+        writer.follow(s.a, what);
+        if (what.kind != event_kind::member_updated) return;
+        line = writer.text(what);
+        json = json_of(writer, what);
+    });
+    REQUIRE(s.b.put("peerkit/health/web", "status 500"));
+    REQUIRE(eventually(s.loop, [&] { return s.a.get(s.b.id(), "peerkit/health/web").has_value(); }));
+    REQUIRE(s.b.edit([](peerkit::description& self) {
+        self.services = {{"web", 80, "", peerkit::service_health::critical}};
+        self.labels = {{"zone", "b"}};
+        self.roles = {"db"};
+    }));
+    REQUIRE(eventually(s.loop, [&] { return !line.empty(); }));
+    CHECK(line.substr(line.find(")  ") + 3) ==
+          "web on b is critical, was passing: status 500; sql on b was removed; "
+          R"(label zone is "b", was "a"; label old was removed; role db was added)");
+    CHECK(json.find(R"("changes":["web on b is critical, was passing: status 500",)") != json.npos);
+}
+
+TEST_CASE("the age of a service's health begins again when the health changes, and only then") {
+    event_writer writer;
+    peerkit::net::member_info member;
+    member.id = id_of(1);
+    member.about.services = {{"sql", 5432}, {"web", 80}};
+    writer.observe(member);
+    asio::io_context loop;
+    REQUIRE(eventually(loop, [&] { return writer.health_age(member, "web") > 50ms; }));
+    member.about.services[0].info = "other";
+    member.about.services[1].health = peerkit::service_health::critical;
+    writer.observe(member);
+    auto const of_sql = writer.health_age(member, "sql");
+    CHECK(of_sql > 50ms);
+    auto const of_web = writer.health_age(member, "web"); // first, so that a delay only adds to the other age
+    CHECK(of_web < writer.health_age(member, "sql") - 49ms);
+}
