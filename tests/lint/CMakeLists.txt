@@ -1,7 +1,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Every lint runs on the tree, and proves in its self-test that each of its rules can fail.
 
-foreach(lint IN ITEMS awaited floors systems headers cycles pure text macros tests behaviours committed file_names mutations openapi
+foreach(lint IN ITEMS awaited components floors systems headers cycles pure text macros tests behaviours committed file_names mutations openapi
         exemptions initialisers)
     peerkit_add_test(lint.${lint} LABELS lint COMMAND ${python} "${CMAKE_CURRENT_SOURCE_DIR}/${lint}.py" "${PROJECT_SOURCE_DIR}")
     peerkit_add_test(lint.${lint}.selftest LABELS lint COMMAND ${python} "${CMAKE_CURRENT_SOURCE_DIR}/selftest.py" ${lint})

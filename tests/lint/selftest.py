@@ -124,6 +124,10 @@ CODES = header("peerkit/registry/error.hpp", '    {bad, 400, "bad", "it is bad"}
 PAGE = "# peerkit\n\n## Two `words`!\n\n[a](docs/a.md#a-page) [b](#two-words) [c](https://example.org/x.md#y) `[d](x)`\n"
 # Files only one lint looks at.
 GOOD_FOR = {
+    "components": {
+        "include/peerkit/gossip/nat/low.hpp": "class high;\nclass low : component<upcalls> {};\n",
+        "include/peerkit/gossip/detection/high.hpp": "class high : component<low> {};\n",
+    },
     "exemptions": {
         "docs/a.md": 'A write may\nbe "lost" in a crash.\n',
         "tests/a.hpp": '// Manual (docs/a.md): "A write may be "lost" in\n// a crash."\n// A remark.\n',
@@ -179,6 +183,13 @@ BAD = {
             with_options("struct detail::braced<options> {\n    std::string const& other;\n};"),
             with_options("struct detail::braced<options> {\n    std::string name;\n};"),
         ],
+    },
+    "components": {
+        "upwards": [
+            {"include/peerkit/gossip/nat/low.hpp": "class low : component<low, high> {};\n"},
+            {"include/peerkit/gossip/nat/low.hpp": "#include <peerkit/gossip/detection/high.hpp>\n"},
+        ],
+        "state": [{"include/peerkit/gossip/nat/low.ipp": "node.table().set_state(at, dead, now);\n"}],
     },
     "initialisers": {
         "default": [

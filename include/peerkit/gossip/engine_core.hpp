@@ -105,7 +105,7 @@ public:
     /// after a `close_stream` action.
     PEERKIT_DECL void on_stream_closed(stream_id stream, std::optional<error> why, time_point now, outbox& out);
     /// Handles timers. Call it when `next_deadline()` is reached. Failure detection runs from here: `prober`, then
-    /// `accusations` (both in detail/detection/), then `engine_context::declare_dead`.
+    /// `accusations`, then `transitions`, all in gossip/detection/.
     PEERKIT_DECL void on_tick(time_point now, outbox& out);
     /// Returns when to call `on_tick`. Any other call can change it.
     [[nodiscard]] PEERKIT_DECL time_point next_deadline() const noexcept;
@@ -494,6 +494,8 @@ private:
     // detail/engine_members.ipp
     PEERKIT_DECL void on_new_record(byte_view bytes, origin const& from, reply& answer);
     PEERKIT_DECL void on_record(byte_view bytes, origin const& from, reply& answer);
+    PEERKIT_DECL void on_known_record(slot at, bool in_exchange, bool as_dead);
+    PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
     [[nodiscard]] PEERKIT_DECL bool trustworthy(wire::record_view const& record, origin const& from, reply& answer,
                                                 slot at);
     [[nodiscard]] PEERKIT_DECL static bool shares_version(wire::record_view const& record) noexcept;
@@ -513,14 +515,6 @@ private:
     /// Another live member with the record's name, if names must be unique.
     [[nodiscard]] PEERKIT_DECL slot name_holder(wire::record_view const& record, slot own) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool claim_name(wire::record_view const& record, slot own);
-
-    // detail/engine_verdicts.ipp
-    PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
-    PEERKIT_DECL void force_out(slot at);
-    /// Call for each fresh, authenticated packet. `sender` may be `no_slot`.
-    PEERKIT_DECL void on_heard_from(slot sender);
-    PEERKIT_DECL void on_known_record(slot at, bool in_exchange, bool as_dead);
-    PEERKIT_DECL void withdraw_verdict(slot at);
 
     // detail/engine_rollback.ipp
     /// Whether to answer a frame with `seen`. Reordering is the usual cause, so the reports are rate limited.
@@ -559,8 +553,6 @@ private:
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
 
     // detail/engine_access.ipp
-    static constexpr duration prune_interval = std::chrono::seconds{1}; ///< between sweeps while a row is pruned
-    PEERKIT_DECL void mark_pruned(slot at);
     PEERKIT_DECL void sweep_pruned(slot at);
     [[nodiscard]] PEERKIT_DECL bool stays_pruned(wire::record_view const& record, short_id sender) const noexcept;
     PEERKIT_DECL void apply_access(bool recheck_records);
@@ -632,7 +624,6 @@ private:
     detail::address_conflicts address_conflicts_;
     bool is_watching_addresses_ = false; ///< `address_conflicts_` needs to see each packet's source
     std::uint64_t removals_ = 0;
-    time_point next_sweep_ = never;
     time_point next_reconnect_ = never;
     unsigned reconnect_attempts_ = 0;
     membership::detail::plain_vector<slot> reconnect_candidates_; ///< scratch space, kept to avoid allocations

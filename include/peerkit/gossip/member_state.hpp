@@ -20,6 +20,14 @@ enum class member_state : std::uint8_t {
     left = 3,    ///< it has announced that it leaves, or was forced to leave
 };
 
+/// How a member that is dead or has left departed. At the same incarnation, the higher value wins.
+enum class departure : std::uint8_t {
+    local,     ///< this node declared it dead while it heard from nobody, and tells no other member
+    confirmed, ///< the usual case
+    forced,    ///< an operator forced it to leave after it died
+    pruned,    ///< and asked for its removal
+};
+
 /// Returns "alive", "suspect", "dead" or "left".
 [[nodiscard]] constexpr std::string_view to_string(member_state state) noexcept {
     switch (state) {

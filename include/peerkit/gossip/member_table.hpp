@@ -47,14 +47,10 @@ inline constexpr slot no_slot = 0xffffffffU;
 /// The record is the announcement that the member has signed, byte for byte. Several data members are managed by other
 /// parts of the engine, which are named in their comments.
 struct alignas(64) member {
+    /// A row has no free bits, so the values of `suspicion` from here on encode a `departure` instead.
+    static constexpr std::uint16_t max_suspicions = 0xfffc;
     /// Means that no suspicion is running.
-    static constexpr std::uint16_t no_suspicion = 0xffff;
-    /// In `suspicion` of a dead member: it was forced to leave. A row has no free bit for that.
-    static constexpr std::uint16_t forced_mark = 0xfffe;
-    /// In `suspicion` of a dead member: this node declared it dead while it heard from nobody.
-    static constexpr std::uint16_t local_mark = 0xfffd;
-    /// In `suspicion` of a member that is dead or has left: it is about to be removed. This is the lowest mark.
-    static constexpr std::uint16_t pruned_mark = 0xfffc;
+    static constexpr std::uint16_t no_suspicion = max_suspicions + static_cast<std::uint16_t>(departure::confirmed);
 
     short_id key{};
     time_point since{};               ///< when `state` last changed
@@ -88,16 +84,24 @@ struct alignas(64) member {
     /// Returns the incarnation of the record.
     [[nodiscard]] std::uint64_t incarnation() const noexcept { return record().incarnation(); }
     /// Returns whether `suspicion` is the index of a running suspicion.
-    [[nodiscard]] bool has_suspicion() const noexcept { return suspicion < pruned_mark; }
+    [[nodiscard]] bool has_suspicion() const noexcept { return suspicion < max_suspicions; }
+    /// Returns how the member departed; `confirmed` for a live one.
+    [[nodiscard]] departure how_departed() const noexcept {
+        return has_suspicion() ? departure::confirmed : static_cast<departure>(suspicion - max_suspicions);
+    }
+    /// Sets how the member departed. No suspicion may be running.
+    void set_departure(departure how) noexcept {
+        suspicion = static_cast<std::uint16_t>(max_suspicions + static_cast<std::uint16_t>(how));
+    }
     /// Returns whether the member is dead and was forced to leave. Programs see it as `left`; the protocol treats it as
     /// dead, so that it can refute this.
     [[nodiscard]] bool forced_out() const noexcept {
-        return suspicion == forced_mark || (pruned() && state == member_state::dead);
+        return state == member_state::dead && how_departed() >= departure::forced;
     }
     /// Returns whether the member was pruned, and is kept only until the other members have been told.
-    [[nodiscard]] bool pruned() const noexcept { return suspicion == pruned_mark; }
+    [[nodiscard]] bool pruned() const noexcept { return how_departed() == departure::pruned; }
     /// Returns whether the member is dead only in the view of this node, which may have been cut off itself.
-    [[nodiscard]] bool locally_dead() const noexcept { return suspicion == local_mark; }
+    [[nodiscard]] bool locally_dead() const noexcept { return how_departed() == departure::local; }
     /// Returns whether the identity of the member was revoked. Such a row is never removed.
     [[nodiscard]] bool revoked() const noexcept { return state == member_state::left && record().revoked(); }
     /// Returns whether all members should have this record, so that it counts when they compare their tables.

@@ -38,7 +38,6 @@
 #include <peerkit/gossip/detail/engine_packets.ipp>
 #include <peerkit/gossip/detail/engine_rollback.ipp>
 #include <peerkit/gossip/detail/engine_running.ipp>
-#include <peerkit/gossip/detail/engine_verdicts.ipp>
 #include <peerkit/gossip/detail/explanation.ipp>
 #include <peerkit/gossip/detail/flight_recorder.ipp>
 #include <peerkit/gossip/detail/member_query.ipp>
@@ -46,6 +45,7 @@
 #include <peerkit/gossip/detail/output_digest.ipp>
 #include <peerkit/gossip/detail/policy_recorder.ipp>
 #include <peerkit/gossip/detail/signature_checker.ipp>
+#include <peerkit/gossip/detail/upcalls.ipp>
 #include <peerkit/gossip/detection/accusation.ipp>
 #include <peerkit/gossip/detection/accusations.ipp>
 #include <peerkit/gossip/detection/probe.ipp>
@@ -53,6 +53,7 @@
 #include <peerkit/gossip/detection/probe_requests.ipp>
 #include <peerkit/gossip/detection/probe_schedule.ipp>
 #include <peerkit/gossip/detection/prober.ipp>
+#include <peerkit/gossip/detection/transitions.ipp>
 #include <peerkit/gossip/dissemination/digest_sync.ipp>
 #include <peerkit/gossip/dissemination/entries.ipp>
 #include <peerkit/gossip/dissemination/exchange_partners.ipp>

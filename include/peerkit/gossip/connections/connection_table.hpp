@@ -26,8 +26,7 @@ namespace gossip::detail {
 ///
 /// Lookups and timers are indexed, so the cost of a frame does not depend on how many connections are idle. Opening and
 /// closing one takes linear time. A connection's indexed deadline may be too early, but never too late.
-class connection_table
-    : component<broadcasts, digest_sync, path_selector, push_pull, request_client, request_server, tcp_fallback> {
+class connection_table : component<path_selector, tcp_fallback, upcalls> {
 public:
     PEERKIT_DECL connection_table();
 

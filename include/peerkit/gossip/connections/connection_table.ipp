@@ -5,7 +5,6 @@
 
 #include <peerkit/gossip/connections/connection_table.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
-#include <peerkit/gossip/dissemination/push_pull.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -75,7 +74,7 @@ PEERKIT_DECL result<stream_id> connection_table::dial(context node, ip_endpoint 
     stream_state& dialled = add(node, where, node.stretch(node.tunables().stream_timeout));
     dialled.use = use;
     dialled.reason = reason;
-    if (use == purpose::exchange) node.digest_sync().on_dialled();
+    if (use == purpose::exchange) node.upcalls().on_exchange_dialled();
     node.out().open_stream(dialled.id, where);
     return dialled.id;
 }
@@ -107,7 +106,7 @@ PEERKIT_DECL bool connection_table::drop_idlest(context node) {
 }
 
 PEERKIT_DECL bool connection_table::is_busy(context node, stream_state const& s) noexcept {
-    return s.flow.report_due() != never || node.request_client().uses(s.id) || node.request_server().uses(s.id);
+    return s.flow.report_due() != never || node.upcalls().is_in_use(s.id);
 }
 
 PEERKIT_DECL bool connection_table::make_room(context node) {
@@ -132,12 +131,10 @@ PEERKIT_DECL void connection_table::drop(context node, stream_id id, std::option
     }
     streams_.pop_back();
     deadlines_.set(streams_.size(), never);
-    // The table is consistent again, so the connection's users may open or close others.
-    if (s.use == purpose::request || s.shared) node.request_client().on_stream_lost(node, s, why.has_value());
-    if (s.use == purpose::fetch) node.broadcasts().on_stream_ended(s.partner, node.now());
+    node.upcalls().on_connection_ended(s, why.has_value());
     if (s.is_tunnel) node.tcp_fallback().on_closed(node, s);
     if (close) node.out().close_stream(id);
-    if (why) push_pull::on_connection_lost(node, s, *why);
+    if (why) node.upcalls().on_connection_failed(s, *why);
 }
 
 PEERKIT_DECL bool connection_table::may_stay(const_context node, short_id key) const noexcept {

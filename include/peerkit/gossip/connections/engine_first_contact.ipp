@@ -122,7 +122,7 @@ PEERKIT_DECL void engine_core::on_hello_ack(hello_packet const& message, wire::e
         return;
     }
     last_received_ = now();
-    on_heard_from(find_record());
+    transitions_.on_heard_from(*this, find_record());
     updates_.schedule(*this);
     if (!was_alive) begin_exchange(from);
 }
@@ -186,7 +186,7 @@ PEERKIT_DECL void engine_core::on_hello(hello_packet const& message, wire::envel
     table_[at].met = 1;
     last_received_ = now();
     contacts_.heard.note(at, now());
-    on_heard_from(at);
+    transitions_.on_heard_from(*this, at);
     transport_.send(*this, from, at, frame.size() - detail::transport::overhead, [&](wire::packet_writer& packet) {
         packet.ack(message.nonce, incarnation_, ring_.epoch());
         // Give it the chance to refute.

@@ -278,7 +278,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     slot const sender = table_.find(s->partner);
     if (sender != no_slot) contacts_.heard.note(sender, now);
     last_frame_ = now;
-    on_heard_from(sender);
+    transitions_.on_heard_from(*this, sender);
     if (s->shared && sender != no_slot) detail::accusations::on_shared_frame(*this, sender);
     if (s->shared || s->is_tunnel) { // only idleness ends it
         s->received = 0;

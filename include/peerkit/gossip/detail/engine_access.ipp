@@ -55,11 +55,11 @@ PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point
     if (table_[at].state == member_state::left) return {};
     enter(now, &out);
     if (table_[at].state != member_state::dead) {
-        declare_dead(at, cause::requested, key_);
+        detail::transitions::declare_dead(*this, at, cause::requested, key_);
         // The accusation goes to the member as well: if it is alive, it refutes immediately.
         transport_.send_hello(*this, paths_.current_path(*this, at), at);
     }
-    force_out(at);
+    detail::transitions::force_out(*this, at);
     updates_.enqueue(*this, at); // even if this node never saw it alive
     updates_.schedule(*this);
     return {};
@@ -93,16 +93,9 @@ PEERKIT_DECL result<void> engine_core::prune(node_id const& id, time_point now, 
     slot const at = slot_of(id);
     if (table_[at].revoked()) return fail(gossip_error::member_revoked, 0, "prune");
     enter(now, &out);
-    mark_pruned(at);
+    detail::transitions::prune(*this, at);
     updates_.schedule(*this);
     return {};
-}
-
-PEERKIT_DECL void engine_core::mark_pruned(slot at) {
-    if (table_[at].revoked()) return;
-    table_[at].suspicion = member::pruned_mark;
-    updates_.enqueue(*this, at);
-    next_sweep_ = std::min(next_sweep_, now() + prune_interval);
 }
 
 /// Removes a pruned member once the flag has been gossiped. A recent death stays for `gossip_to_dead`: the member may
@@ -110,10 +103,8 @@ PEERKIT_DECL void engine_core::mark_pruned(slot at) {
 PEERKIT_DECL void engine_core::sweep_pruned(slot at) {
     member const& row = table_[at];
     bool const is_spreading = row.queued && table_.reachable() > 1;
-    if (is_spreading || (row.state == member_state::dead && now() - row.since < tuning().gossip_to_dead)) {
-        next_sweep_ = std::min(next_sweep_, now() + prune_interval);
-        return;
-    }
+    if (is_spreading || (row.state == member_state::dead && now() - row.since < tuning().gossip_to_dead))
+        return sweep_soon();
     pruned_.add(row.key, row.incarnation());
     forget(at, cause::requested);
 }
@@ -280,12 +271,7 @@ PEERKIT_DECL void engine_core::sever(slot at) {
     prober_.forget(key);
     accusations_.forget(key);
     own_addresses_.forget(key);
-    for (slot cleared = suspicions_.withdraw(key); cleared != no_slot; cleared = suspicions_.withdraw(key)) {
-        save_evidence(cleared);
-        suspicions_.stop(table_, cleared);
-        set_state(cleared, member_state::alive);
-        notify(event_kind::member_refuted, cause::not_admitted, cleared, key);
-    }
+    detail::transitions::discount_accuser(*this, key);
 }
 
 /// Filters out the accusers that are revoked or could not be admitted. `kept` is the storage for the result.

@@ -22,8 +22,8 @@
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detail/signature_checker.hpp>
 #include <peerkit/gossip/detection/accusations.hpp>
-#include <peerkit/gossip/detection/flap_log.hpp>
 #include <peerkit/gossip/detection/prober.hpp>
+#include <peerkit/gossip/detection/transitions.hpp>
 #include <peerkit/gossip/dissemination/digest_sync.hpp>
 #include <peerkit/gossip/dissemination/entries.hpp>
 #include <peerkit/gossip/dissemination/own_record.hpp>
@@ -56,6 +56,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -66,7 +67,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
 /// The base of `engine_core`. It holds the member table and the components, and implements the few operations that
-/// involve several components at once, such as a member's state transitions.
+/// involve several components at once, such as emitting events.
 ///
 /// Components never see this class. Each receives an `engine_view` that is limited to its declared dependencies.
 class engine_context : public policy_calls, public local_node {
@@ -74,6 +75,7 @@ class engine_context : public policy_calls, public local_node {
     friend class common_view;
     template <typename, typename...>
     friend class engine_view;
+    friend class upcalls;
 
 protected:
     PEERKIT_DECL engine_context(options chosen, node_id const& id, policy_traits const& traits,
@@ -142,16 +144,8 @@ protected:
         return std::max(tuning().probe_retry, response_timeout(at));
     }
 
-    /// @name SWIM state transitions (engine_verdicts.ipp)
-    /// @{
-    /// Starts the member's suspicion timer, or shortens it if `accusers` are independent confirmations.
-    PEERKIT_DECL void suspect(slot at, std::span<short_id const> accusers, cause why, short_id by = short_id{});
-    /// Gossips the death, unless its suspicion was local, and puts `member_dead` in the outbox.
-    PEERKIT_DECL void declare_dead(slot at, cause why, short_id by);
-    PEERKIT_DECL void set_state(slot at, member_state state) noexcept;
-    /// Call before a suspected or dead member becomes alive without having restarted.
-    PEERKIT_DECL void note_flap(slot at);
-    /// @}
+    /// Checks again shortly whether the pruned members can be removed.
+    void sweep_soon() noexcept { next_sweep_ = std::min(next_sweep_, now() + std::chrono::seconds{1}); }
     PEERKIT_DECL void note_name(slot at);
 
     /// @name Events
@@ -186,8 +180,7 @@ protected:
     std::optional<gossip_error> last_refusal_{};
     membership::member_table table_;
     membership::suspicion_set suspicions_;
-    bool has_local_suspicions_ = false; ///< may be true after they have ended
-    flap_log flaps_;
+    time_point next_sweep_ = never; ///< of tombstones
     gossip::ring ring_;
     membership::contact_log contacts_;
     membership::detail::source_cache source_cache_;
@@ -210,6 +203,7 @@ protected:
     updates updates_;
     prober prober_;
     accusations accusations_;
+    transitions transitions_;
     entries entries_;
     digest_sync digest_sync_;
     broadcasts broadcasts_;

@@ -15,12 +15,13 @@
 #include <peerkit/gossip/detail/engine_packets.ipp>
 #include <peerkit/gossip/detail/engine_rollback.ipp>
 #include <peerkit/gossip/detail/engine_running.ipp>
-#include <peerkit/gossip/detail/engine_verdicts.ipp>
 #include <peerkit/gossip/detail/signature_checker.ipp>
+#include <peerkit/gossip/detail/upcalls.ipp>
 #include <peerkit/gossip/detection/accusations.ipp>
 #include <peerkit/gossip/detection/probe_requests.ipp>
 #include <peerkit/gossip/detection/probe_schedule.ipp>
 #include <peerkit/gossip/detection/prober.ipp>
+#include <peerkit/gossip/detection/transitions.ipp>
 #include <peerkit/gossip/dissemination/digest_sync.ipp>
 #include <peerkit/gossip/dissemination/entries.ipp>
 #include <peerkit/gossip/dissemination/own_record.ipp>

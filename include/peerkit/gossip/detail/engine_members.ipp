@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Other members' records: verifying, adding, replacing and forgetting them, and the resulting events.
+// Other members' records and accusations: verifying them, and adding, replacing and forgetting members.
 #ifndef PEERKIT_GOSSIP_DETAIL_ENGINE_MEMBERS_IPP
 #define PEERKIT_GOSSIP_DETAIL_ENGINE_MEMBERS_IPP
 
@@ -18,6 +18,13 @@ PEERKIT_DECL void engine_core::on_record(byte_view bytes, origin const& from, re
         on_known_record(same, from.in_exchange, from.as_dead);
     else
         on_new_record(bytes, from, answer);
+}
+
+/// Handles a record that this node already has. In anti-entropy, it means that the sender counts the member as live.
+PEERKIT_DECL void engine_core::on_known_record(slot at, bool in_exchange, bool as_dead) {
+    ++counters_.duplicates;
+    if (!in_exchange && at != self_) updates_.on_duplicate(*this, at);
+    if (in_exchange && !as_dead) detail::transitions::on_vouched_for(*this, at);
 }
 
 /// Handles a record that this node does not have yet. `bytes` are the body of a message of a checked packet.
@@ -45,33 +52,52 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     resolve_conflict(at, *record, from);
 }
 
+PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin const& from, reply& answer) {
+    if (m.subject == key_) {
+        if (m.incarnation < incarnation_) {
+            answer.announce(self_);
+            return refuse(gossip_error::stale);
+        }
+        if (m.incarnation > incarnation_) {
+            if (m.type == wire::message_type::dead) own_record_.on_clone_dead(m.incarnation);
+            answer.want(key_, incarnation_);
+            return refuse(gossip_error::unproven);
+        }
+        if (active()) {
+            own_record_.refute(*this, m.accusers[0]);
+            answer.announce(self_);
+        }
+        return;
+    }
+    bool const pruned = (m.flags & wire::dead_flags::pruned) != 0;
+    slot const at = table_.find(m.subject);
+    if (at == no_slot) {
+        if (!pruned) answer.want(m.subject, 0);
+        return refuse(gossip_error::unknown_subject);
+    }
+    std::array<short_id, limits::accusers> kept;
+    auto const accusers = admitted_accusers(m, kept);
+    if (accusers.empty()) return refuse(gossip_error::not_admitted);
+    using membership::departure;
+    bool const forced = (m.flags & wire::dead_flags::forced_out) != 0;
+    membership::detail::belief claim{m.incarnation, member_state::suspect};
+    if (m.type == wire::message_type::dead) claim.state = member_state::dead;
+    if (pruned || forced) claim.how = pruned ? departure::pruned : departure::forced;
+    transitions_.on_accusation(*this, at, claim, accusers, from, answer);
+}
+
 /// Two signed records with one incarnation: two nodes use the key. All members keep the same record, whichever came
 /// first.
 PEERKIT_DECL void engine_core::resolve_conflict(slot at, wire::record_view const& record, origin const& from) {
     wire::record_key const key = record.key();
-    byte_view const bytes = record.bytes();
     // The record that registries get has the same incarnation and no run. It loses, and is no sign of a second node.
     bool const copy = record.run_key().empty() != table_[at].record().run_key().empty();
-    // Of two revocations the one that names no successor counts: a thief can name one as well.
-    bool const names = static_cast<bool>(record.successor());
-    bool const wins = record.left() != (table_[at].state == member_state::left) ? record.left()
-                      : names != static_cast<bool>(table_[at].record().successor())
-                          ? !names
-                          : std::lexicographical_compare(table_[at].record_bytes().begin(),
-                                                         table_[at].record_bytes().end(), bytes.begin(), bytes.end());
+    bool const wins = membership::detail::wins_tie(record, table_[at].record(), table_[at].state);
     if (wins) {
-        member_state const held = table_[at].state;
         save_evidence(at);
         replace(at, record);
-        if (record.left() && held != member_state::left) {
-            suspicions_.stop(table_, at);
-            set_state(at, member_state::left);
-            if (held != member_state::dead && table_[at].reported) {
-                notify(event_kind::member_left, record.revoked() ? cause::revoked : cause::said_goodbye, at,
-                       from.sender);
-                notify_if_alone();
-            }
-        }
+        if (record.left() && table_[at].state != member_state::left)
+            detail::transitions::on_left(*this, at, from.sender);
         updates_.enqueue(*this, at);
     }
     if (!copy && first_conflict(key.subject, key.incarnation))
@@ -208,7 +234,7 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     source_cache_.forget(at);
     peers_.on_record(*this, at);
     if (!same_run) {
-        flaps_.forget(table_[at].key);
+        transitions_.forget_flaps(table_[at].key);
         broadcasts_.tallies().on_new_session(at);
         transport_.keys().forget(at);
         table_[at].met = 0;
@@ -277,54 +303,33 @@ PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view co
 
 PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, origin const& from) {
     member& row = table_[at];
-    member_state const before = row.state;
-    if (from.as_dead && before >= member_state::dead && !record.revoked()) {
-        // It came back and died again, and this node received neither.
-        row.suspicion = member::no_suspicion;
+    bool const had_departed = row.state >= member_state::dead;
+    if (from.as_dead && had_departed && !record.revoked()) {
         replace(at, record);
-        return set_state(at, member_state::dead);
+        return detail::transitions::on_died_again(*this, at);
     }
-    bool const changed = !equal(row.record().said(), record.said());
     byte_view const run = row.record().run_key(); // the record that registries get has none
-    bool const restarted = !run.empty() && !record.run_key().empty() && !equal(run, record.run_key());
-    save_evidence(at);
-    if (!restarted && !record.left() && (before == member_state::suspect || before == member_state::dead)) {
-        note_flap(at);
-        if (wire::find_block(record.blocks(), wire::record_layout::overloaded_block))
-            load_.on_slow_member(row.key, now(), tuning());
-    }
-    if (changed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
-    suspicions_.stop(table_, at);
+    detail::transitions::renewal const change{.has_changed = !equal(row.record().said(), record.said()),
+                                              .has_restarted = !run.empty() && !record.run_key().empty() &&
+                                                               !equal(run, record.run_key())};
+    transitions_.before_renewal(*this, at, record, change);
+    if (change.has_changed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
     bool const moved = replace(at, record);
     if (row.several && row.proven == 0) mark_shared_addresses(at);
     note_name(at);
     ++updates_accepted_;
     updates_.enqueue(*this, at);
     if (record.left()) {
-        set_state(at, member_state::left);
-        if (before <= member_state::suspect) {
-            notify(event_kind::member_left, record.revoked() ? cause::revoked : cause::said_goodbye, at, from.sender);
-            notify_if_alone();
-        }
+        detail::transitions::on_left(*this, at, from.sender);
         if (record.revoked()) sever(at);
         return;
     }
-    set_state(at, member_state::alive);
-    if (before == member_state::suspect) notify(event_kind::member_refuted, cause::refuted, at, from.sender);
-    if (before >= member_state::dead) {
-        row.reported = true;
-        if (before == member_state::dead && !restarted) digest_sync_.on_return(*this);
-        broadcasts_.tallies().on_recovery(*this, at);
+    if (had_departed) {
         if (from.in_exchange && from.sender != row.key) push_pull_.on_newcomer();
-        prober_.add_member(*this, at);
         forget_foreign(other_networks_, row.endpoint(), now());
-        notify(event_kind::member_up, cause_of_update(from, row.key), at, from.sender);
-    } else if (changed) {
-        notify(event_kind::member_updated, cause_of_update(from, row.key), at, from.sender);
     }
-    if (restarted && before <= member_state::suspect)
-        notify(event_kind::member_restarted, cause_of_update(from, row.key), at, from.sender);
-    if (moved || before >= member_state::dead) suspect_displaced(at, from);
+    detail::transitions::on_alive(*this, at, change, from);
+    if (moved || had_departed) suspect_displaced(at, from);
 }
 
 PEERKIT_DECL void detail::engine_context::note_name(slot at) {
@@ -369,10 +374,7 @@ PEERKIT_DECL void engine_core::drop(slot at, cause why, short_id by) {
             erased.version = entry.version();
             out().notify(erased);
         });
-        save_evidence(at);
-        suspicions_.stop(table_, at);
-        set_state(at, member_state::dead);
-        if (table_[at].reported) notify(event_kind::member_dead, why, at, by);
+        detail::transitions::evict(*this, at, why, by);
     }
     forget(at, why);
 }
@@ -383,7 +385,7 @@ PEERKIT_DECL void engine_core::forget(slot at, cause why) {
     updates_.forget(*this, at);
     suspicions_.stop(table_, at);
     contacts_.forget(at);
-    flaps_.forget(table_[at].key);
+    transitions_.forget_flaps(table_[at].key);
     source_cache_.forget(at);
     names_.clear(at);
     endpoints_.clear(at);

@@ -110,7 +110,7 @@ inline engine_core::ping_outcome engine_core::try_fast_ping(wire::detail::lone_p
     auto const source = source_cache_.find(sender, from, ping.incarnation);
     bool const is_fast = source && row.has_answered(*source) && row.state == member_state::alive &&
                          !has_pending_updates() && updates_.next() == never && !is_watching_addresses_ && active() &&
-                         !has_local_suspicions_ && !is_worth_reporting(row, counter);
+                         !transitions_.has_local_suspicions() && !is_worth_reporting(row, counter);
     // Without this hint, g++ treats the rest as cold and optimises it for size.
     if (!is_fast || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
         return ping_outcome::slow_path;
@@ -135,7 +135,7 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
     if (paths_.uses_nat_traversal() || detail::is_relayed(source.source)) paths_.on_packet(*this, source);
     reply answer;
     answer.sender_was_alive = table_[source.row].state == member_state::alive;
-    if (has_local_suspicions_ || !answer.sender_was_alive) on_heard_from(source.row);
+    if (transitions_.has_local_suspicions() || !answer.sender_was_alive) transitions_.on_heard_from(*this, source.row);
     for_each_message(packet, [&](wire::message const& m, bool as_dead) {
         bool const is_digest = answer.compared.has_value();
         if (m.type == wire::message_type::announce) {

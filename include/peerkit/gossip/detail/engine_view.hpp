@@ -10,6 +10,7 @@
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/upcalls.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/members/contact_log.hpp>
 #include <peerkit/gossip/members/ring.hpp>
@@ -27,7 +28,7 @@ namespace gossip::detail {
 class engine_context;
 class local_node;
 
-// The dependencies that a component can declare, in addition to `ring`, `suspicion_set` and `contact_log`.
+// The dependencies that a component can declare, in addition to `ring`, `suspicion_set`, `contact_log` and `upcalls`.
 class accusations;
 class broadcasts;
 class connection_table;
@@ -48,11 +49,11 @@ class request_client;
 class request_server;
 class signature_checker;
 class tcp_fallback;
+class transitions;
 class transport;
 class updates;
-struct state_changes; ///< permission to suspect members and declare them dead
-struct events;        ///< permission to use the `notify` functions, which also write the journal
-struct lifecycle;     ///< permission to re-sign this node's record, or to retire its identity
+struct events;    ///< permission to use the `notify` functions, which also write the journal
+struct lifecycle; ///< permission to re-sign this node's record, or to retire its identity
 using membership::contact_log;
 using membership::suspicion_set;
 
@@ -63,7 +64,7 @@ using const_like = std::conditional_t<std::is_const_v<Model>, T const, T>;
 /// functions' contracts.
 ///
 /// This includes the outbox, for deliveries and for events that need no journal entry, and the member table. Components
-/// may update a row's addresses and flags, but change its state only through `state_changes`.
+/// may update a row's addresses and flags, but change its state only through `transitions`.
 template <typename Engine>
 class common_view {
 public:
@@ -153,14 +154,11 @@ public:
     [[nodiscard]] auto& signatures() const noexcept { return checked(engine_->signatures_); }
     [[nodiscard]] auto& suspicions() const noexcept { return checked(engine_->suspicions_); }
     [[nodiscard]] auto& tcp_fallback() const noexcept { return checked(engine_->tcp_fallback_); }
+    [[nodiscard]] auto& transitions() const noexcept { return checked(engine_->transitions_); }
     [[nodiscard]] auto& transport() const noexcept { return checked(engine_->transport_); }
     [[nodiscard]] auto& updates() const noexcept { return checked(engine_->updates_); }
     [[nodiscard]] auto& policies() const noexcept { return checked<const_like<Engine, policy_calls>>(*engine_); }
-
-    void suspect(slot at, std::span<short_id const> accusers, cause why) const {
-        with<state_changes>().suspect(at, accusers, why);
-    }
-    void declare_dead(slot at, cause why, short_id by) const { with<state_changes>().declare_dead(at, why, by); }
+    [[nodiscard]] detail::upcalls upcalls() const noexcept { return detail::upcalls{with<detail::upcalls>()}; }
 
     [[nodiscard]] event make_event(slot at, event_kind kind, cause why, short_id by, ip_endpoint const& where,
                                    std::size_t count = 0) const noexcept {
@@ -171,6 +169,9 @@ public:
     void notify_joined(cause why, short_id by, ip_endpoint const& where) const {
         with<events>().notify_joined(why, by, where);
     }
+    void notify_if_alone() const { with<events>().notify_if_alone(); }
+    void save_evidence(slot at) const noexcept { with<events>().save_evidence(at); }
+    [[nodiscard]] auto const& journal() const noexcept { return with<events>().journal_; }
     void notify_udp_blocked(slot at) const { with<events>().notify_udp_blocked(at); }
     [[nodiscard]] bool first_conflict(short_id subject, std::uint64_t version) const noexcept {
         return with<events>().first_conflict(subject, version);
@@ -186,6 +187,9 @@ public:
 ///
 /// Components store no pointers to each other, which keeps the engine movable. Instead, each call receives the engine
 /// as a parameter named `node`.
+///
+/// The folders are ordered: connections/ and nat/, then dissemination/, messaging/ and detection/. A component depends
+/// only on its own level and lower ones, and reaches the others through `upcalls`.
 template <typename... Dependencies>
 struct component : part_names {
     using context = engine_view<engine_context, Dependencies...>;

@@ -37,7 +37,7 @@ namespace gossip::detail {
 ///
 /// This class holds at most one pending accusation per subject, which outlasts its publication while a second group of
 /// witnesses is asked. The suspicions are in `suspicion_set`.
-class accusations : component<contact_log, path_selector, policy_calls, prober, ring, state_changes, suspicion_set,
+class accusations : component<contact_log, path_selector, policy_calls, prober, ring, suspicion_set, transitions,
                               transport, updates> {
 public:
     explicit accusations(tunables const& tuning)

@@ -15,7 +15,7 @@ namespace gossip::detail {
 PEERKIT_DECL void accusations::accuse(context node, slot at) {
     member const& row = node.table()[at];
     short_id const self = node.self().key();
-    auto const suspect_now = [&] { node.suspect(at, std::span{&self, 1}, cause::probe_failed); };
+    auto const suspect_now = [&] { node.transitions().suspect(node, at, std::span{&self, 1}, cause::probe_failed); };
     // Plain SWIM. Witnesses are also pointless if the member is a suspect already, or if this node can reach none.
     if (node.self().traits().detector.accuse != accusing::quietly || row.state != member_state::alive ||
         node.self().is_isolated())
@@ -109,7 +109,7 @@ PEERKIT_DECL void accusations::publish(context node, accusation& pending) {
         ask_witnesses(node, pending);
     else if (first || pending.proven(enough_witnesses))
         pending_.remove(subject);
-    node.suspect(at, std::span{accusers}.first(count), cause::probe_failed);
+    node.transitions().suspect(node, at, std::span{accusers}.first(count), cause::probe_failed);
 }
 
 PEERKIT_DECL void accusations::tick(context node) {
@@ -180,7 +180,7 @@ PEERKIT_DECL void accusations::expire_suspicions(context node) {
         membership::suspicion const& suspicion = node.suspicions()[node.table()[at].suspicion];
         bool const needs_final_probe = suspicion.to_look();
         if (!needs_final_probe) {
-            node.declare_dead(at, cause::suspicion_expired, suspicion.names().front());
+            transitions::declare_dead(node, at, cause::suspicion_expired, suspicion.names().front());
         } else if (!final_probe_budget_.take(now)) {
             // Over the rate limit, as after a mass failure: postpone the death rather than skip the probe.
             node.suspicions().defer(node.table(), at, now + node.tunables().eager_interval);

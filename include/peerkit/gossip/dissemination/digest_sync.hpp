@@ -35,8 +35,8 @@ namespace gossip::detail {
 ///
 /// The interval starts at `tunables::exchange_least`, doubles with each round up to the policy's period, and shrinks
 /// again when rounds find differences.
-class digest_sync : component<broadcasts, connection_table, entries, events, own_record, peer_selector, policy_calls,
-                              push_pull, transport, updates> {
+class digest_sync : component<connection_table, entries, events, own_record, peer_selector, policy_calls, push_pull,
+                              transport, upcalls, updates> {
 public:
     explicit digest_sync(tunables const& tuning) noexcept
         : initiator_budget_{tuning.comparison_packets, tuning.comparison_packets},

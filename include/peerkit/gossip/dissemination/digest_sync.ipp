@@ -6,7 +6,6 @@
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/dissemination/digest_sync.hpp>
 #include <peerkit/gossip/dissemination/push_pull.hpp>
-#include <peerkit/gossip/messaging/broadcasts.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
@@ -42,7 +41,7 @@ PEERKIT_DECL void digest_sync::compare_with(context node, slot at) {
     ++node.counters().comparisons;
     node.transport().send(node, at, [&](wire::packet_writer& packet) {
         write_digest(node, packet, wire::digest_kind::ask, 0);
-        node.broadcasts().tallies().write(node, at, packet);
+        node.upcalls().write_tallies(at, packet);
     });
 }
 
@@ -172,8 +171,7 @@ bool digest_sync::send(context node, wire::digest_kind kind, response_state& to,
                               node.transport().write_acks(node, to.answer, to.peer, to.where, packet);
                               write_digest(node, packet, kind, to.salt);
                               fill(packet);
-                              if (kind == wire::digest_kind::answer)
-                                  node.broadcasts().tallies().write(node, to.peer, packet);
+                              if (kind == wire::digest_kind::answer) node.upcalls().write_tallies(to.peer, packet);
                           });
     to.bytes_left -= static_cast<std::size_t>(node.counters().bytes_sent - before);
     return true;

@@ -11,7 +11,6 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/members/entry_store.hpp>
 #include <peerkit/gossip/members/tombstones.hpp>
-#include <peerkit/gossip/messaging/broadcasts.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -92,7 +91,7 @@ PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint
         node.transport().send_frame(node, s, [&](wire::packet_writer& packet) {
             if (!begun) {
                 packet.exchange_begin(flags);
-                node.broadcasts().tallies().write(node, table.find(s.partner), packet);
+                node.upcalls().write_tallies(table.find(s.partner), packet);
             }
             begun = true;
             unsigned signatures = 0;

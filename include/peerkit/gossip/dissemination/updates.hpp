@@ -31,7 +31,7 @@ namespace gossip::detail {
 /// agreement, whereas anti-entropy (`digest_sync`) transfers it once.
 ///
 /// A leaving node gossips its final record until a few members have acknowledged it.
-class updates : component<broadcasts, digest_sync, entries, peer_selector, ring, suspicion_set, transport> {
+class updates : component<digest_sync, entries, peer_selector, ring, suspicion_set, transport, upcalls> {
 public:
     /// Queues a member whose state has changed.
     PEERKIT_DECL void enqueue(context node, slot at) noexcept;

@@ -108,7 +108,7 @@ PEERKIT_DECL bool updates::tick(context node) {
         }
         targets[i] = target;
         bool const has_broadcasts =
-            node.broadcasts().pending(node) && node.table()[target].state <= member_state::suspect;
+            node.upcalls().has_broadcasts() && node.table()[target].state <= member_state::suspect;
         node.transport().send(node, target, [&](wire::packet_writer& packet) {
             if (node.self().leaving()) write_leave(node, packet);
             packet.hold(has_broadcasts ? reserved_share(packet) : 0);
@@ -117,7 +117,7 @@ PEERKIT_DECL bool updates::tick(context node) {
             packet.release();
             // An update that fits only in an empty packet may use the broadcasts' share; otherwise it would starve.
             if (needs_whole_packet) piggyback(node, packet);
-            if (has_broadcasts) node.broadcasts().fill(node, target, packet);
+            if (has_broadcasts) node.upcalls().write_broadcasts(target, packet);
         });
     }
     if (node.self().leaving() && !node.table()[node.self().own_slot()].queued) {

@@ -35,7 +35,7 @@ PEERKIT_DECL bool suspicion::remove(short_id accuser) noexcept {
     return true;
 }
 
-PEERKIT_DECL suspicion_set::suspicion_set(std::size_t max) : max_{std::min<std::size_t>(max, member::pruned_mark)} {
+PEERKIT_DECL suspicion_set::suspicion_set(std::size_t max) : max_{std::min<std::size_t>(max, member::max_suspicions)} {
     running_.reserve(std::min<std::size_t>(max, 32));
 }
 

@@ -18,8 +18,8 @@ namespace gossip::detail {
 /// A node that cannot dial a member sends it a `connect` datagram that names a target. If that is the node itself, the
 /// member dials back (*connection reversal*). If it is a relay, both dial the relay, which splices their connections.
 /// Either way the connection stays open, and carries requests and fetched broadcasts in both directions.
-class dial_backs : component<broadcasts, connection_table, known_relays, own_relays, path_selector, relay_server,
-                             request_client, transport> {
+class dial_backs
+    : component<connection_table, known_relays, own_relays, path_selector, relay_server, transport, upcalls> {
 public:
     /// Call repeatedly while requests or a fetch are waiting for a connection. Unless the member is known to accept
     /// none, the caller's own dial gets a head start of one probe period.

@@ -148,8 +148,7 @@ PEERKIT_DECL void dial_backs::on_arranged(context node, stream_state& s) {
     on_connected(key);
     insert(just_connected_, {key, now + node.tunables().probe_period / 2}, now);
     node.connections().outdate_dials(node, key);
-    node.request_client().on_connection(node, key);
-    node.broadcasts().on_connection(node, s);
+    node.upcalls().on_connected(key, s);
 }
 
 } // namespace gossip::detail

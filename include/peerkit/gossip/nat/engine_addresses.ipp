@@ -53,7 +53,7 @@ PEERKIT_DECL void engine_core::suspect_displaced(slot newcomer, origin const& fr
         auto const is_behind_nat = [&](slot index) { return path_to(table_[index].key)->hidden; };
         if (at != no_slot && at != self_ && table_[at].state == member_state::alive && !is_behind_nat(at) &&
             !is_behind_nat(by))
-            suspect(at, std::span{&key_, 1}, cause::address_taken, table_[by].key);
+            transitions_.suspect(*this, at, std::span{&key_, 1}, cause::address_taken, table_[by].key);
     };
     // Only the few members that the newcomer contacts raise the suspicion. The rest receive it by gossip.
     if (is_first_hand) suspect_if_displaced(endpoints_.displaced_by(table_, newcomer), newcomer);

@@ -34,7 +34,7 @@ namespace gossip::detail {
 /// all candidates, and the one that is acknowledged wins. An idle path is not checked. A failed check never makes the
 /// member a suspect; that is left to SWIM's probes, which also try every path.
 class member_paths
-    : component<connection_table, dial_backs, known_relays, own_relays, path_selector, request_client, transport> {
+    : component<connection_table, dial_backs, known_relays, own_relays, path_selector, transport, upcalls> {
 public:
     using relay_pair = std::array<short_id, wire::detail::hidden_block::most_relays>;
 

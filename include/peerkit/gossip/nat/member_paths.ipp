@@ -218,7 +218,7 @@ PEERKIT_DECL void member_paths::on_ack(context node, slot at, ip_endpoint const&
     if (state->failed_since || state->rounds > 1) {
         // The path has recovered, so dial-backs and requests start afresh instead of waiting out their backoff.
         node.dial_backs().on_connected(node.table()[at].key);
-        node.request_client().on_connection(node, node.table()[at].key);
+        node.upcalls().on_path_recovered(node.table()[at].key);
     }
     state->checked_until = now + node.tunables().probe_period;
     state->check_at = never;

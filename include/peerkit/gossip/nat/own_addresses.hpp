@@ -25,7 +25,7 @@ namespace gossip::detail {
 /// STUN-style address discovery. Members report the source address of this node's packets, which behind NAT is
 /// its observed (server-reflexive) address. Once several agree, an `address_observed` event is raised, and with
 /// `advertise_observed` the node announces that address. Members also report when none of the announced ones works.
-class own_addresses : component<events, lifecycle, own_record, own_relays, path_selector, policy_calls> {
+class own_addresses : component<events, lifecycle, own_relays, path_selector, policy_calls, upcalls> {
 public:
     /// Handles an `observed` message. `answer` tells which pings and acks preceded it in the packet.
     PEERKIT_DECL void on_observed(context node, wire::message const& report, origin const& from, reply const& answer);

@@ -54,7 +54,7 @@ PEERKIT_DECL bool own_addresses::on_host_address(context node, ip_endpoint const
 PEERKIT_DECL void own_addresses::on_unreachable(context node, ip_endpoint const& where, origin const& from) {
     if (node.sender_slot(from) == no_slot) return node.refuse(gossip_error::unknown_subject);
     // This node does announce that address, so the sender holds the record of another node with the same identity.
-    if (node.table()[node.self().own_slot()].record().index_of(where)) return node.own_record().on_clone_unreachable();
+    if (node.table()[node.self().own_slot()].record().index_of(where)) return node.upcalls().on_clone_unreachable();
     if (where.address.is_loopback()) return; // the sender shares this host, which has no other address now
     if (node.paths().is_own(where.address) && on_host_address(node, where, from)) return;
     node.own_relays().on_unreachable(node);

@@ -29,7 +29,7 @@ namespace gossip::detail {
 ///
 /// Without such evidence, and while the node's probes succeed, this class sends nothing.
 class own_relays
-    : component<connection_table, known_relays, lifecycle, own_record, path_selector, tcp_fallback, transport> {
+    : component<connection_table, known_relays, lifecycle, path_selector, tcp_fallback, transport, upcalls> {
 public:
     /// The block in this node's record. Empty if the node is directly reachable.
     [[nodiscard]] std::optional<wire::detail::hidden_block> const& announced() const noexcept { return announced_; }

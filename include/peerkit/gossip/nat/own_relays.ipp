@@ -174,7 +174,7 @@ PEERKIT_DECL void own_relays::announce(context node, bool behind_nat) {
         // Wait for a new relay's first ack, so that one record can name both relays.
         if (reservations_[i].relay != short_id{} && !reservations_[i].confirmed && reservations_[i].misses <= 1) return;
     }
-    if (block == announced_ || node.now() < next_announcement_ || node.own_record().is_yielding(node.now())) return;
+    if (block == announced_ || node.now() < next_announcement_ || node.upcalls().is_yielding()) return;
     next_announcement_ = node.now() + node.tunables().probe_period;
     announced_ = block;
     (void)node.announce_self(node.self().incarnation() + 1, false);

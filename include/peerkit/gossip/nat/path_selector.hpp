@@ -31,7 +31,7 @@ namespace gossip::detail {
 /// This is the only interface to `address_book`, `return_paths` and `member_paths`. It also drives the timers of the
 /// other NAT traversal components, so that a cluster without NAT pays for one deadline only.
 class path_selector
-    : component<connection_table, dial_backs, events, known_relays, own_relays, prober, relay_server, tcp_fallback> {
+    : component<connection_table, dial_backs, events, known_relays, own_relays, relay_server, tcp_fallback, upcalls> {
 public:
     using endpoints = membership::address_book::endpoints;
     /// The plaintext allowed in a packet to an unproven address: a ping and an announcement.

@@ -78,10 +78,7 @@ PEERKIT_DECL ip_endpoint path_selector::first_hop(const_context node, ip_endpoin
 }
 
 PEERKIT_DECL void path_selector::locate(context node, slot at) {
-    if (!node.is_live(at) || is_path_proven(node, at) || !node.prober().can_start_extra_probe() ||
-        node.prober().has_extra_probe(node.table()[at].key))
-        return;
-    node.prober().start_extra_probe(node, at);
+    if (node.is_live(at) && !is_path_proven(node, at)) node.upcalls().on_path_in_doubt(at);
 }
 
 PEERKIT_DECL void path_selector::on_probe_ack(context node, slot at, ip_endpoint const& where) {
@@ -115,9 +112,7 @@ PEERKIT_DECL void path_selector::on_challenge_ack(context node, slot at, ip_endp
     members_.on_ack(node, at, where);
     // This does not show that the announced addresses fail: the member may only prefer another link. A probe tries
     // both.
-    if (row.state == member_state::alive && node.prober().can_start_extra_probe() &&
-        !node.prober().has_extra_probe(row.key))
-        node.prober().start_extra_probe(node, at);
+    if (row.state == member_state::alive) node.upcalls().on_path_in_doubt(at);
 }
 
 PEERKIT_DECL std::uint16_t path_selector::max_segment_size(const_context node, stream_id stream) const noexcept {
