@@ -223,11 +223,6 @@ endforeach()
 foreach(target IN ITEMS peerkit_unit_gossip peerkit_unit_sim)
     target_link_libraries(${target} PRIVATE peerkit_default_world)
 endforeach()
-if(PEERKIT_COMPILE_ONCE)
-    foreach(target IN ITEMS peerkit_unit_net peerkit_program_parts)
-        target_compile_definitions(${target} PRIVATE PEERKIT_SEPARATE_COMPILATION) # need not read what is in a node
-    endforeach()
-endif()
 
 if(PEERKIT_BUILD_EXAMPLES)
     foreach(name IN ITEMS bare_engine simulate_cache simulate_job_queue)

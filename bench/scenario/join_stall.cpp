@@ -6,6 +6,7 @@
 #include <support/synthetic_members.hpp>
 
 #include <peerkit/io/detail/convert.hpp>
+#include <peerkit/node/node_core.hpp>
 
 #include <asio/buffer.hpp>
 #include <asio/io_context.hpp>

@@ -2,10 +2,9 @@
 # With PEERKIT_BUILD_PROGRAMS, builds and installs peerkit-node, peerkit-registry and peerkit-discover.
 
 # peerkit_add_program_library(<target> <file>...)
-# A static library that programs and their tests link. It is built only if one of them is. Its files make no node.
+# A static library that programs and their tests link. It is built only if one of them is.
 function(peerkit_add_program_library target)
     add_library(${target} STATIC EXCLUDE_FROM_ALL ${ARGN})
-    target_compile_definitions(${target} PRIVATE PEERKIT_SEPARATE_COMPILATION)
     target_link_libraries(${target} PRIVATE peerkit_development PUBLIC peerkit::peerkit)
     target_include_directories(${target} PUBLIC "${PROJECT_SOURCE_DIR}/examples/programs")
 endfunction()

@@ -6,7 +6,6 @@
 
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/net/node_thread.hpp>
-#include <peerkit/node/io/node.hpp>
 #include <peerkit/sim/replay.hpp>
 #include <support/counting_policies.hpp>
 #include <unit/net/nodes.hpp>

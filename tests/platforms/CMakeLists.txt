@@ -59,9 +59,6 @@ peerkit_add_program(platform_tests COMPONENTS ${components}
 target_link_libraries(platform_tests PRIVATE doctest::doctest)
 target_include_directories(platform_tests PRIVATE "${tests}")
 target_compile_definitions(platform_tests PRIVATE PEERKIT_TEST_DATA="data")
-# The simnet tests create a node with custom policies, which needs the templates that this macro hides.
-list(FILTER batches EXCLUDE REGEX "/tests_simnet_[0-9]+\\.cpp$")
-set_source_files_properties(${batches} PROPERTIES COMPILE_DEFINITIONS PEERKIT_SEPARATE_COMPILATION)
 file(CREATE_LINK "${tests}/data" "${PROJECT_BINARY_DIR}/data" SYMBOLIC)
 add_custom_target(programs ALL)
 add_dependencies(programs ${programs})

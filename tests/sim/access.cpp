@@ -57,7 +57,7 @@ struct refusing_nodes : peerkit::sim::basic_nodes<refusing_policies> {
         if (b.index == removed) *refused = identity.id();
         auto created = std::make_unique<refusing_node>(identity, peerkit::crypto::fake_sealing{network_key},
                                                        peerkit::seeded_rng{b.rng_seed}, options_for(b));
-        created->engine().handler().refused = *refused;
+        created->handler().refused = *refused;
         return created;
     }
 };

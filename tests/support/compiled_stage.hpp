@@ -5,6 +5,7 @@
 
 #include "stage.hpp"
 
+extern template class peerkit::gossip::detail::policy_set<tests::fake_policies<>>;
 extern template class peerkit::gossip::engine<tests::fake_policies<>>;
 extern template class tests::basic_stage<tests::fake_engine>;
 

@@ -6,6 +6,7 @@
 #include <peerkit/sim/default_world.hpp>
 #include <support/sim/insider.hpp>
 
+extern template class peerkit::gossip::detail::policy_set<peerkit::sim::default_policies>;
 extern template class peerkit::gossip::engine<peerkit::sim::default_policies>;
 extern template class peerkit::node::node_logic<peerkit::sim::default_policies>;
 extern template class peerkit::sim::world<peerkit::sim::default_node>;

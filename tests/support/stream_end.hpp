@@ -54,20 +54,22 @@ struct stream_end : peerkit::gossip::engine<peerkit::gossip::policies<Identity, 
     /// The next message; empty if there is none.
     [[nodiscard]] bytes write() {
         bytes room(session::max_message_size);
-        room.resize(stream.write(this->as_stream_owner(*this), room).value_or(0));
+        room.resize(stream.write(this->as_stream_owner(this->policy_objects()), room).value_or(0));
         return room;
     }
-    [[nodiscard]] auto read(bytes message) { return stream.read(this->as_stream_owner(*this), message); }
+    [[nodiscard]] auto read(bytes message) {
+        return stream.read(this->as_stream_owner(this->policy_objects()), message);
+    }
     [[nodiscard]] bytes say(unsigned char value) {
         constexpr std::size_t size = peerkit::wire::message_head; // the shortest packet
         bytes frame(stream.head() + size + peerkit::crypto::stream_keys::tag);
         frame[stream.head()] = std::byte{value};
-        frame.resize(stream.seal(this->as_stream_owner(*this), frame, size));
+        frame.resize(stream.seal(this->as_stream_owner(this->policy_objects()), frame, size));
         return frame;
     }
     /// What `say` was given, or 0 if the frame does not open.
     [[nodiscard]] unsigned hear(bytes frame) {
-        auto const text = stream.open(this->as_stream_owner(*this), frame);
+        auto const text = stream.open(this->as_stream_owner(this->policy_objects()), frame);
         return text ? std::to_integer<unsigned>(text->front()) : 0;
     }
 

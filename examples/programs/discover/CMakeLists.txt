@@ -10,7 +10,6 @@ endif()
 
 peerkit_add_program_of_folder(discover)
 # It makes no nodes, and need not read what is in one.
-target_compile_definitions(peerkit_discover PRIVATE PEERKIT_SEPARATE_COMPILATION)
 if(TARGET peerkit::dns)
     target_link_libraries(peerkit_discover PRIVATE peerkit::dns)
     target_compile_definitions(peerkit_discover PRIVATE PEERKIT_DISCOVER_HAS_DNS)

@@ -40,7 +40,6 @@ endif()
 
 peerkit_add_program_of_folder(node api http)
 # Its nodes have a recorder and are compiled where they run; the other files need not read what is in a node.
-target_compile_definitions(peerkit_node PRIVATE PEERKIT_SEPARATE_COMPILATION)
 if(TARGET peerkit::sqlite)
     target_link_libraries(peerkit_node PRIVATE peerkit::sqlite)
     target_compile_definitions(peerkit_node PRIVATE PEERKIT_NODE_HAS_SQLITE)

@@ -38,6 +38,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -68,6 +69,12 @@ public:
     /// The engine's configuration. `node::node_options` documents the fields of the same names; `may_contact`
     /// corresponds to its `may_dial`.
     using options = detail::engine_context::options;
+
+    /// Makes a member that does not run yet. `engine` and `node::node_core` call this.
+    PEERKIT_DECL engine_core(std::unique_ptr<detail::policy_calls> policies, options chosen);
+    /// Moves the engine.
+    engine_core(engine_core&&) = default;
+    PEERKIT_DECL ~engine_core();
 
     /// Limits on unauthenticated inbound TCP connections: in total, per address, and their lifetime. They do not count
     /// towards `tunables::max_streams`.
@@ -308,6 +315,7 @@ public:
     using detail::engine_context::joined;
     using detail::engine_context::leaving;
     using detail::engine_context::network;
+    using detail::engine_context::policy_objects;
     using detail::engine_context::refuses;
     using detail::engine_context::running;
     /// Returns the tunables.
@@ -416,13 +424,6 @@ public:
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
 protected:
-    /// Called by `engine`. `seeds` are random numbers for the hash functions.
-    PEERKIT_DECL engine_core(options chosen, node_id const& id, detail::policy_traits const& traits,
-                             std::array<std::uint64_t, 2> const& seeds);
-    /// Moves the engine.
-    engine_core(engine_core&&) = default;
-    PEERKIT_DECL ~engine_core() override;
-
     /// Starts handling an input: sets the time and outbox for all components. `out` may be null if nothing can be sent.
     void enter(time_point now, outbox* out) noexcept {
         out_ = out;

@@ -3,12 +3,12 @@
 #ifndef PEERKIT_NODE_NODE_LOGIC_HPP
 #define PEERKIT_NODE_NODE_LOGIC_HPP
 
-#include <peerkit/core/bytes.hpp>
-#include <peerkit/core/endpoint.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/policy_set.hpp>
 #include <peerkit/gossip/engine.hpp>
 #include <peerkit/node/node_core.hpp>
 
+#include <memory>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -41,7 +41,6 @@ namespace node {
 template <typename Policies>
 class node_logic : public node_core {
 public:
-    using engine_type = gossip::engine<Policies>;
     using signing = typename Policies::signing;
     using sealing = typename Policies::sealing;
     using random = typename Policies::rng;
@@ -49,38 +48,26 @@ public:
     using anti_entropy = typename Policies::anti_entropy;
     using detector = typename Policies::detector;
     using compression = typename Policies::compression;
-    using peer_selection = typename engine_type::peer_selection;
+    using peer_selection = gossip::detail::selection_of<Policies>;
 
     /// Makes a node that does not run yet. The policies are moved into it.
     node_logic(signing identity, sealing seal, random rng, options chosen, announcements handler = announcements{},
                anti_entropy repair = anti_entropy{}, detector watch = detector{}, compression compress = compression{},
                peer_selection selection = peer_selection{})
-        : node_core{chosen, identity.id(), sealing::suite, rng()},
-          engine_{std::move(identity),
-                  std::move(seal),
-                  std::move(rng),
-                  {chosen.network, std::move(chosen.self), chosen.tunables, chosen.incarnation,
-                   std::move(chosen.subnets), chosen.advertise_observed, chosen.shared, chosen.names, member_rule(),
-                   chosen.recorder, chosen.relay_limits},
-                  std::move(handler),
-                  std::move(repair),
-                  std::move(watch),
-                  std::move(compress),
-                  std::move(selection)} {
-        if (chosen.recorder != nullptr) chosen.recorder->made();
+        : node_core{std::make_unique<policy_set>(std::move(identity), std::move(seal), std::move(rng),
+                                                 std::move(handler), std::move(repair), std::move(watch),
+                                                 std::move(compress), std::move(selection)),
+                    std::move(chosen)} {}
+
+    /// Returns the sealing policy, for example to change network keys.
+    [[nodiscard]] sealing& keys() noexcept { return static_cast<policy_set&>(engine().policy_objects()).keys(); }
+    /// Returns the announcement handler. If its answers change, call `recheck_access`.
+    [[nodiscard]] announcements& handler() noexcept {
+        return static_cast<policy_set&>(engine().policy_objects()).handler();
     }
 
-    /// Returns the membership protocol without discovery. Use it to read its state; call functions that change
-    /// something on the node itself, if it has them.
-    /// @{
-    [[nodiscard]] engine_type& engine() noexcept override { return engine_; }
-    [[nodiscard]] engine_type const& engine() const noexcept override { return engine_; }
-    /// @}
-    /// Returns the sealing policy, for example to change network keys.
-    [[nodiscard]] sealing& keys() noexcept { return engine_.seal(); }
-
 private:
-    engine_type engine_;
+    using policy_set = gossip::detail::policy_set<Policies>;
 };
 
 } // namespace node

@@ -97,6 +97,8 @@
 #include <peerkit/node/detail/fallback_order.ipp>
 #include <peerkit/node/detail/flush.ipp>
 #include <peerkit/node/detail/host_name_queue.ipp>
+#include <peerkit/node/detail/joiner.ipp>
+#include <peerkit/node/detail/joiner_reports.ipp>
 #include <peerkit/node/detail/key_rotation.ipp>
 #include <peerkit/node/detail/node_core.ipp>
 #include <peerkit/node/detail/recollection.ipp>

@@ -4,8 +4,6 @@
 
 #include "unit/net/threads.hpp"
 
-#include <peerkit/node/io/node.hpp>
-
 #include <asio/detached.hpp>
 #include <asio/post.hpp>
 #include <doctest/doctest.h>

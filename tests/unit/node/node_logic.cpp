@@ -21,8 +21,8 @@ TEST_CASE("the engine of a node has the policies that the node was made with") {
     basic_stage<logic> s{logic::options{}, gossip::allow_list{{listed.id()}}};
     REQUIRE(s.start());
     static_assert(std::same_as<decltype((*s).engine()), gossip::engine<fake_policies<gossip::allow_list>>&>);
-    CHECK((*s).engine().handler().admits(listed.id()));
-    CHECK_FALSE((*s).engine().handler().admits(unlisted.id()));
+    CHECK((*s).handler().admits(listed.id()));
+    CHECK_FALSE((*s).handler().admits(unlisted.id()));
 }
 
 TEST_CASE("a node goes on working after it was moved") {

@@ -7,7 +7,6 @@
 
 #include <peerkit/net/node.hpp>
 #ifdef PEERKIT_NODE_HAS_LZ4
-#    include <peerkit/node/io/node.hpp> // compiles the functions of this type of node
 #    include <peerkit/wire/lz4.hpp>
 #endif
 

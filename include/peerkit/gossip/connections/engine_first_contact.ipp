@@ -58,7 +58,7 @@ PEERKIT_DECL short_id engine_core::on_unpaired_datagram(byte_span bytes, ip_endp
     wire::envelope const& head = *decoded;
     auto const frame = crypto::detail::open_frame(head, traits_.suite, options_.network, id_, nullptr, bytes,
                                                   [&](std::uint32_t id, crypto::nonce_view nonce, byte_view ad,
-                                                      byte_span text) { return open(id, nonce, ad, text); });
+                                                      byte_span text) { return policies_->open(id, nonce, ad, text); });
     if (!frame) {
         count_undecryptable(frame.error(), bytes, from);
         return {};
@@ -156,7 +156,7 @@ PEERKIT_DECL void engine_core::on_hello(hello_packet const& message, wire::envel
         bool const must_screen = traits_.screens_records && is_compatible && table_.find_same(*record) == no_slot;
         cost = must_derive || must_screen ? contact_budget::agreement : contact_budget::answer;
         if (!try_spend_unproven(cost, head, from)) return;
-        if (!must_derive || !agree({record->id(), record->run_key()}, derived) ||
+        if (!must_derive || !policies_->agree(network(), {record->id(), record->run_key()}, derived) ||
             !verify_hello(derived, message.proof, head, frame)) {
             detail::wipe(derived);
             if (must_screen && !accepts_greeting(*record, from)) return;
@@ -222,7 +222,7 @@ PEERKIT_DECL bool engine_core::verify_hello(crypto::pair_key const& key, byte_vi
     std::array<std::byte, wire::envelope::tail> tag{};
     copy_bytes(proof.first(tag.size()), tag);
     wire::additional_data const ad{frame, options_.network, id_, true, nullptr};
-    return open(key, head.key_id, wire::nonce_of(frame), ad.bytes(), tag) == crypto::seal_state::opened;
+    return policies_->open(key, head.key_id, wire::nonce_of(frame), ad.bytes(), tag) == crypto::seal_state::opened;
 }
 
 /// Responds with the record of `subject`, unless that would be larger than the hello.
@@ -241,7 +241,7 @@ PEERKIT_DECL void engine_core::begin_exchange(origin const& from) {
     if (!active()) return;
     slot const partner = table_.find(from.sender);
     if (partner != no_slot && table_[partner].state == member_state::alive &&
-        exchange_opens(exchange_reason::contact) == exchange_opening::compare)
+        policies_->exchange_opens(exchange_reason::contact) == exchange_opening::compare)
         return digest_sync_.compare_with(*this, partner);
     exchange_at(from.source);
     // If TCP fails, anti-entropy over UDP will do.

@@ -41,7 +41,7 @@ PEERKIT_DECL void engine_core::evict_unproven(ip_address const& from) {
 /// Returns false if the connection has been dropped.
 PEERKIT_DECL bool engine_core::write_handshake(stream_state& s) {
     byte_span const buffer = out().room(wire::stream_prefix + detail::stream_session::max_message_size);
-    auto const size = s.session.write(as_stream_owner(*this), buffer.subspan(wire::stream_prefix));
+    auto const size = s.session.write(as_stream_owner(*policies_), buffer.subspan(wire::stream_prefix));
     if (size)
         transport_.send_sealed(*this, s.id, buffer, *size);
     else
@@ -58,7 +58,7 @@ PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message
         return connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, "handshake"}, true);
     }
     auto const head = wire::envelope::decode(message);
-    auto const read = s.session.read(as_stream_owner(*this), message);
+    auto const read = s.session.read(as_stream_owner(*policies_), message);
     if (!first) ++counters_.signatures_checked;
     if (!read) {
         if (first)
@@ -94,7 +94,7 @@ PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_
         return connections_.drop(*this, id, error{why}, true);
     }
     // The key may have been removed since the first message.
-    if (!serves(peer.id) || !holds_key(s.session.key_id())) return reject(gossip_error::not_admitted);
+    if (!serves(peer.id) || !policies_->holds_key(s.session.key_id())) return reject(gossip_error::not_admitted);
     if (!peer.is_supported) return refuse_older_release(s, peer);
     depend_on_key(s.session.key_id());
     short_id const key = peer.id.short_id();
@@ -158,7 +158,8 @@ PEERKIT_DECL void engine_core::refuse_older_release(stream_state const& s, detai
 /// During a key rotation, a peer that closes silently may lack the network key that was used, so retry with the other
 /// one. Returns false if there is nothing to try.
 PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) {
-    if (!active() || !traits_.keys_streams || !refused.session.unanswered() || other_key() == refused.session.key_id())
+    if (!active() || !traits_.keys_streams || !refused.session.unanswered() ||
+        policies_->other_key() == refused.session.key_id())
         return false;
     auto const dialled = connections_.dial(*this, refused.where, refused.use, refused.reason);
     if (!dialled) return false;
@@ -268,7 +269,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
                                  true);
     }
     if (!s->session.proven()) return read_handshake(*s, frame);
-    auto const opened = s->session.open(as_stream_owner(*this), frame);
+    auto const opened = s->session.open(as_stream_owner(*policies_), frame);
     auto const packet = opened ? transport_.decode(*this, *opened, limits::stream_frame) : fail(opened.error());
     if (!packet) {
         ++counters_.malformed;

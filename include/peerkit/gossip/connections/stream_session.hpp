@@ -36,6 +36,7 @@ struct stream_owner {
     network_id const& network;
     node_id const& id;
     std::uint64_t session;
+    time_point now;
     std::uint64_t& frames; ///< the number sent in this session
 
     /// Allocates the next frame counter.

@@ -20,7 +20,7 @@ namespace gossip::detail {
 }
 
 PEERKIT_DECL wire::envelope stream_owner::next_head() const noexcept {
-    wire::envelope head = policies.next_frame();
+    wire::envelope head = policies.next_frame(now);
     head.sender = id.short_id();
     head.session = session;
     head.counter = ++frames;

@@ -219,7 +219,8 @@ crypto::pair_key const* transport::derive_pair_key(context node, slot at) {
     byte_view const session_key = record.run_key();
     crypto::pair_key derived{};
     // A revocation may carry a session key, because whoever has stolen the identity can sign one.
-    if (session_key.empty() || record.revoked() || !node.policies().agree({record.id(), session_key}, derived))
+    if (session_key.empty() || record.revoked() ||
+        !node.policies().agree(node.self().network(), {record.id(), session_key}, derived))
         return nullptr;
     crypto::pair_key const* const cached = keys_.set(at, derived);
     wipe(derived);
@@ -249,7 +250,7 @@ PEERKIT_DECL void transport::write_ack_proof(context node, std::uint64_t nonce, 
     if (key == nullptr) return;
     std::array<std::byte, wire::detail::answer_proof_size> proof{};
     store_big(proof.data(), nonce);
-    store_big(proof.data() + 8, node.policies().next_frame().key_id);
+    store_big(proof.data() + 8, node.policies().next_frame(node.now()).key_id);
     node.policies().seal(*key, ack_proof_nonce(nonce, node.self().key()), as_bytes(ack_proof_domain),
                          byte_span{proof}.subspan(12));
     (void)packet.proof_for(proof);

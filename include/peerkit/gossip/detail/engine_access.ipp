@@ -131,7 +131,7 @@ PEERKIT_DECL sender_access engine_core::access_of(delivery const& message) const
     if (message.awaited() == request_id{}) return sender_access::granted;
     served_request const* const pending = request_server_.find(message.awaited());
     if (pending == nullptr) return sender_access::denied;
-    return holds_key(pending->key_id) ? sender_access::granted : sender_access::suspended;
+    return policies_->holds_key(pending->key_id) ? sender_access::granted : sender_access::suspended;
 }
 
 template <typename Predicate>
@@ -148,7 +148,8 @@ PEERKIT_DECL void engine_core::close_refused_streams() {
 /// Closes the streams of removed network keys; peers with a current key reconnect and retransmit. The host changes
 /// keys directly in the sealing policy, so this runs before each input that reads a stream or sends user data on one.
 PEERKIT_DECL void engine_core::check_keys() {
-    while (std::uint32_t* const found = keys_in_use_.find_if([&](std::uint32_t id) { return !holds_key(id); })) {
+    while (std::uint32_t* const found =
+               keys_in_use_.find_if([&](std::uint32_t id) { return !policies_->holds_key(id); })) {
         std::uint32_t const removed = *found;
         keys_in_use_.erase(found);
         ++removals_;
@@ -170,7 +171,7 @@ PEERKIT_DECL void engine_core::drop_refused(bool recheck_records) {
 }
 
 PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announcement_context const& how, slot at) {
-    if (on_announcement(record, how) == verdict::accept) return true;
+    if (policies_->on_announcement(record, how) == verdict::accept) return true;
     refuse(gossip_error::refused_by_handler);
     // A tombstone goes too, because a node that has a row is served.
     if (at == no_slot || table_[at].revoked() || accepts_by_any_route(record, at)) return false;
@@ -187,7 +188,8 @@ PEERKIT_DECL bool engine_core::accepts_by_any_route(wire::record_view const& rec
     ip_endpoint const where = paths_.direct_path(*this, at);
     for (bool const direct : {false, true}) {
         for (bool const over_stream : {false, true}) {
-            if (on_announcement(record, {where, direct, over_stream, true, true}) == verdict::accept) return true;
+            if (policies_->on_announcement(record, {where, direct, over_stream, true, true}) == verdict::accept)
+                return true;
         }
     }
     return false;
@@ -207,7 +209,8 @@ PEERKIT_DECL bool engine_core::accepts_greeting(wire::record_view const& record,
     }
     slot const at = table_.find(record.short_id());
     announcement_context const how{paths_.first_hop(*this, from), !detail::is_relayed(from), false, at != no_slot};
-    if (on_announcement(record, how) == verdict::accept || (at != no_slot && accepts_by_any_route(record, at)))
+    if (policies_->on_announcement(record, how) == verdict::accept ||
+        (at != no_slot && accepts_by_any_route(record, at)))
         return true;
     refuse(gossip_error::refused_by_handler);
     return false;

@@ -122,16 +122,14 @@ PEERKIT_DECL std::optional<wire::entry_view> engine_core::get(node_id const& own
 }
 
 PEERKIT_DECL result<crypto::signature> engine_core::sign_challenge(byte_view challenge, byte_view subject) const {
-    engine_context const& self = *this;
-    return crypto::sign_challenge(self, network(), challenge, subject);
+    return crypto::sign_challenge(policy_objects(), network(), challenge, subject);
 }
 
 PEERKIT_DECL result<std::vector<std::byte>> engine_core::plain_record() const {
     if (self_ == no_slot) return fail(gossip_error::not_running, 0, "record");
     std::vector<std::byte> bytes(limits::described);
-    engine_context const& self = *this;
     description const described = table_[self_].record().to_description();
-    auto const record = crypto::sign_record(self, network(), described, incarnation_, false, bytes);
+    auto const record = crypto::sign_record(policy_objects(), network(), described, incarnation_, false, bytes);
     if (!record) return fail(record.error());
     bytes.resize(record->size());
     return bytes;

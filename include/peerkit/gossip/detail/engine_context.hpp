@@ -59,6 +59,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <utility>
@@ -70,7 +71,7 @@ namespace gossip::detail {
 /// involve several components at once, such as emitting events.
 ///
 /// Components never see this class. Each receives an `engine_view` that is limited to its declared dependencies.
-class engine_context : public policy_calls, public local_node {
+class engine_context : public local_node {
     template <typename>
     friend class common_view;
     template <typename, typename...>
@@ -78,17 +79,18 @@ class engine_context : public policy_calls, public local_node {
     friend class upcalls;
 
 protected:
-    PEERKIT_DECL engine_context(options chosen, node_id const& id, policy_traits const& traits,
-                                std::array<std::uint64_t, 2> const& seeds);
+    PEERKIT_DECL engine_context(std::unique_ptr<policy_calls> policies, options chosen);
     engine_context(engine_context&&) = default;
-    PEERKIT_DECL ~engine_context() override;
+    PEERKIT_DECL ~engine_context();
 
+    [[nodiscard]] policy_calls& policy_objects() noexcept { return *policies_; }
+    [[nodiscard]] policy_calls const& policy_objects() const noexcept { return *policies_; }
     /// The time of the input that is being handled.
     [[nodiscard]] time_point now() const noexcept { return now_; }
     /// Collects the actions that this input leads to.
     [[nodiscard]] outbox& out() const noexcept { return *out_; }
     [[nodiscard]] gossip::tunables const& tuning() const noexcept { return options_.tunables; }
-    [[nodiscard]] random_source& rng() noexcept { return *this; }
+    [[nodiscard]] random_source& rng() noexcept { return *policies_; }
 
     /// @name Rejecting input
     /// @{
@@ -108,7 +110,8 @@ protected:
     [[nodiscard]] bool guarded() const noexcept { return traits_.selective || !access().admits_all(); }
     /// Whether both the lists and the policy admit a node, or the revoked identity that it succeeds.
     [[nodiscard]] bool admitted(node_id const& id) const noexcept {
-        return (access().admits(id) && (!traits_.selective || admits(id))) || (!successors_.empty() && inherits(id));
+        return (access().admits(id) && (!traits_.selective || policies_->admits(id))) ||
+               (!successors_.empty() && inherits(id));
     }
     /// Whether the lists refuse a node of which only the short id is known.
     [[nodiscard]] bool refuses(short_id key) const noexcept {
@@ -176,6 +179,8 @@ protected:
     PEERKIT_DECL void finish_leaving();
     /// @}
 
+    std::unique_ptr<policy_calls> policies_;
+    std::array<std::uint64_t, 2> hash_seeds_;
     outbox* out_ = nullptr;
     std::optional<gossip_error> last_refusal_{};
     membership::member_table table_;

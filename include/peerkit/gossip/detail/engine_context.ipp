@@ -9,17 +9,19 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL engine_context::engine_context(options chosen, node_id const& id, policy_traits const& traits,
-                                            std::array<std::uint64_t, 2> const& seeds)
-    : local_node{std::move(chosen), id, traits}, table_{tuning().max_members, seeds[0], options_.shared},
-      suspicions_{tuning().max_suspicions}, source_cache_{seeds[1]},
-      paths_{std::move(options_.subnets), std::move(options_.may_contact)}, transport_{{seeds[1], seeds[0]}},
-      signatures_{tuning(), seeds[1]}, prober_{tuning()}, accusations_{tuning()}, entries_{tuning()},
-      digest_sync_{tuning()}, broadcasts_{tuning(), key_}, request_client_{tuning()}, request_server_{tuning()},
-      relay_server_{options_.relay_limits} {
-    if (options_.recorder == nullptr) return;
-    for (std::uint64_t const seed : seeds) options_.recorder->drew(seed);
+[[nodiscard]] inline std::array<std::uint64_t, 2> draw_hash_seeds(policy_calls& policies, flight_recorder* recorder) {
+    policies.record_to(recorder);
+    return {policies.draw(), policies.draw()};
 }
+
+PEERKIT_DECL engine_context::engine_context(std::unique_ptr<policy_calls> policies, options chosen)
+    : local_node{std::move(chosen), policies->id(), policies->traits()}, policies_{std::move(policies)},
+      hash_seeds_{draw_hash_seeds(*policies_, options_.recorder)},
+      table_{tuning().max_members, hash_seeds_[0], options_.shared}, suspicions_{tuning().max_suspicions},
+      source_cache_{hash_seeds_[1]}, paths_{std::move(options_.subnets), std::move(options_.may_contact)},
+      transport_{{hash_seeds_[1], hash_seeds_[0]}}, signatures_{tuning(), hash_seeds_[1]}, prober_{tuning()},
+      accusations_{tuning()}, entries_{tuning()}, digest_sync_{tuning()}, broadcasts_{tuning(), key_},
+      request_client_{tuning()}, request_server_{tuning()}, relay_server_{options_.relay_limits} {}
 
 PEERKIT_DECL engine_context::~engine_context() = default;
 
@@ -32,7 +34,7 @@ PEERKIT_DECL bool engine_context::inherits(node_id const& id) const noexcept {
         successor const* const found = successors_.find_if([&](successor const& h) { return h.id == at; });
         if (found == nullptr) return false;
         at = found->former;
-        if (access().admits(at) && (!traits_.selective || admits(at))) return true;
+        if (access().admits(at) && (!traits_.selective || policies_->admits(at))) return true;
     }
     return false;
 }

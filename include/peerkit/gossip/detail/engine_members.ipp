@@ -258,7 +258,7 @@ PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now
         if (record->incarnation() <= table_[at].incarnation()) return {};
     }
     if (at == no_slot && stays_pruned(*record, key_)) return {};
-    if (!access().admits(record->id()) || !admits(record->id()))
+    if (!access().admits(record->id()) || !policies_->admits(record->id()))
         return fail(gossip_error::not_admitted, 0, "introduce");
     if (!is_supported(*record)) return fail(refuse_version(*record, record->first_endpoint()), 0, "introduce");
     // The host's list may be old, so it takes no name from a live member.

@@ -30,8 +30,9 @@ inline short_id engine_core::on_paired_datagram(wire::envelope const& head, byte
         return {};
     }
     byte_span const text = bytes.subspan(wire::envelope::head);
-    if (head.suite != traits_.suite || open(*key, head.key_id, wire::nonce_of(bytes), wire::paired_data_of(bytes),
-                                            text) != crypto::seal_state::opened) {
+    if (head.suite != traits_.suite ||
+        policies_->open(*key, head.key_id, wire::nonce_of(bytes), wire::paired_data_of(bytes), text) !=
+            crypto::seal_state::opened) {
         ++counters_.malformed;
         return {};
     }

@@ -8,11 +8,11 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL engine_core::engine_core(options chosen, node_id const& id, detail::policy_traits const& traits,
-                                      std::array<std::uint64_t, 2> const& seeds)
-    : engine_context{std::move(chosen), id, traits, seeds},
-      shortest_delay_{std::min(tuning().pause_gap, detail::load_factor::tolerance(tuning()))}, push_pull_{seeds[1]},
-      source_limits_{tuning().packets_per_source, seeds[1]}, unproven_budget_{source_limits_.hash_key()} {}
+PEERKIT_DECL engine_core::engine_core(std::unique_ptr<detail::policy_calls> policies, options chosen)
+    : engine_context{std::move(policies), std::move(chosen)},
+      shortest_delay_{std::min(tuning().pause_gap, detail::load_factor::tolerance(tuning()))},
+      push_pull_{hash_seeds_[1]}, source_limits_{tuning().packets_per_source, hash_seeds_[1]},
+      unproven_budget_{source_limits_.hash_key()} {}
 
 PEERKIT_DECL engine_core::~engine_core() = default;
 
@@ -27,7 +27,7 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     services_ = service_versions{first};
     services_.number({}, options_.self.services);
     options_.self.takes_compressed = traits_.compresses;
-    auto const run = begin_run(first);
+    auto const run = policies_->begin_run(first);
     if (!run) return fail(run.error());
     run_ = wire::run_block{wire::spoken_versions.lowest, wire::spoken_versions.highest, *run}.encode();
     if (auto ok = announce_self(first, false); !ok) return ok;

@@ -77,7 +77,7 @@ public:
     /// Multiplies a membership timer by the load factor.
     [[nodiscard]] duration stretch(duration time) const noexcept { return engine_->load().stretch(time); }
     [[nodiscard]] auto& rng() const noexcept { return engine_->rng(); }
-    [[nodiscard]] std::uint64_t draw() const noexcept { return engine_->draw(); }
+    [[nodiscard]] std::uint64_t draw() const noexcept { return engine_->rng().draw(); }
 
     [[nodiscard]] auto& table() const noexcept { return engine_->table_; }
     [[nodiscard]] slot slot_of(node_id const& id) const noexcept { return engine_->slot_of(id); }
@@ -157,7 +157,7 @@ public:
     [[nodiscard]] auto& transitions() const noexcept { return checked(engine_->transitions_); }
     [[nodiscard]] auto& transport() const noexcept { return checked(engine_->transport_); }
     [[nodiscard]] auto& updates() const noexcept { return checked(engine_->updates_); }
-    [[nodiscard]] auto& policies() const noexcept { return checked<const_like<Engine, policy_calls>>(*engine_); }
+    [[nodiscard]] auto& policies() const noexcept { return checked(engine_->policy_objects()); }
     [[nodiscard]] detail::upcalls upcalls() const noexcept { return detail::upcalls{with<detail::upcalls>()}; }
 
     [[nodiscard]] event make_event(slot at, event_kind kind, cause why, short_id by, ip_endpoint const& where,

@@ -96,7 +96,7 @@ public:
     [[nodiscard]] std::uint64_t sent_frames() const noexcept { return frames_; }
     /// Also for datagrams, which share the frame counter.
     [[nodiscard]] stream_owner as_stream_owner(policy_calls& policies) noexcept {
-        return {policies, traits_, options_.network, id_, session_, frames_};
+        return {policies, traits_, options_.network, id_, session_, now_, frames_};
     }
     /// The protocol versions and session key, as encoded in this node's records.
     [[nodiscard]] byte_view run_block() const noexcept { return run_; }
@@ -138,12 +138,6 @@ protected:
         : options_{std::move(chosen)}, traits_{traits}, id_{id}, key_{id.short_id()} {}
 
     [[nodiscard]] duration silence_limit() const noexcept { return load_.stretch(options_.tunables.probe_period * 3); }
-    /// A restored memory image repeats its counters and random numbers, but not the nanoseconds at which its inputs
-    /// arrive. So every nonce also depends on the times of all frames so far.
-    [[nodiscard]] std::uint64_t next_nonce_salt() noexcept {
-        constexpr std::uint64_t odd_multiplier = 0x9e3779b97f4a7c15ULL;
-        return nonce_salt_ = nonce_salt_ * odd_multiplier + static_cast<std::uint64_t>(now_.time_since_epoch().count());
-    }
 
     options options_;
     policy_traits traits_;
@@ -154,7 +148,6 @@ protected:
     std::uint64_t incarnation_ = 0;
     std::uint64_t session_ = 0;
     std::uint64_t frames_ = 0;
-    std::uint64_t nonce_salt_ = 0;
     std::uint64_t next_session_ = 0;
     std::uint64_t first_incarnation_ = 0;
     life life_ = life::fresh;

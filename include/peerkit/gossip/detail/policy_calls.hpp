@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/pairing.hpp>
@@ -16,6 +17,7 @@
 #include <peerkit/gossip/announcement_handler.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
 #include <peerkit/gossip/counters.hpp>
+#include <peerkit/gossip/detail/policy_recorder.hpp>
 #include <peerkit/gossip/detector.hpp>
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/suspicion.hpp>
@@ -52,21 +54,31 @@ protected:
     ~random_source() = default;
 };
 
-/// `engine` implements these functions by forwarding to its `gossip::policies`. Each group names the concept, in
+/// `policy_set` implements these functions by forwarding to a `gossip::policies`. Each group names the concept, in
 /// docs/internals/extend.md, that states its contract.
 class policy_calls : public random_source {
 public:
+    policy_calls(policy_calls const&) = delete;
+    policy_calls& operator=(policy_calls const&) = delete;
+    virtual ~policy_calls() = default;
+
+    [[nodiscard]] node_id const& id() const noexcept { return id_; }
+    [[nodiscard]] policy_traits const& traits() const noexcept { return traits_; }
+    /// Records the policies' results from now on, unless `recorder` is null.
+    void record_to(flight_recorder* recorder) noexcept { notes_ = policy_recorder{recorder}; }
+
     /// `Signing`. For domain separation, `text` starts with its purpose and network (crypto/detail/signed_bytes.hpp).
     [[nodiscard]] virtual crypto::signature sign(byte_view text) const noexcept = 0;
     [[nodiscard]] virtual bool verify(node_id const& signer, byte_view text, byte_view signature) const noexcept = 0;
 
     /// `FrameSealing`. `next_frame` fills in a frame header's suite, key id and a fresh random number.
-    [[nodiscard]] virtual wire::envelope next_frame() noexcept = 0;
+    [[nodiscard]] virtual wire::envelope next_frame(time_point now) noexcept = 0;
     virtual void seal(crypto::nonce_view nonce, byte_view ad, byte_span text_then_tag) const noexcept = 0;
     /// `PairSealing`, or its emulation. `begin_run` generates a session's keys and returns the public one, which the
     /// node's records announce. `agree` derives the pair key shared with another member's session.
     [[nodiscard]] virtual result<crypto::run_key> begin_run(std::uint64_t session) noexcept = 0;
-    [[nodiscard]] virtual bool agree(crypto::run_of const& other, crypto::pair_key& key) const noexcept = 0;
+    [[nodiscard]] virtual bool agree(network_id const& network, crypto::run_of const& other,
+                                     crypto::pair_key& key) const noexcept = 0;
     virtual void seal(crypto::pair_key const& pair, crypto::nonce_view nonce, byte_view ad,
                       byte_span text_then_tag) const noexcept = 0;
     [[nodiscard]] virtual crypto::seal_state open(crypto::pair_key const& pair, std::uint32_t key_id,
@@ -110,7 +122,7 @@ public:
     [[nodiscard]] virtual membership::suspicion_time time_to_refute(tunables const& tuning,
                                                                     std::size_t members) const noexcept = 0;
     [[nodiscard]] virtual membership::suspicion_time time_to_refute_for(
-        suspected_member const& subject, membership::suspicion_time usual) const noexcept = 0;
+        tunables const& tuning, suspected_member const& subject, membership::suspicion_time usual) const noexcept = 0;
     /// Its local health, as in Lifeguard (`HasSelfHealth`). `probe_failed` returns whether this node may accuse the
     /// subject, and `sound` whether it is healthy enough to judge other members at all.
     virtual void probe_answered(short_id subject, bool directly) noexcept = 0;
@@ -120,12 +132,21 @@ public:
     [[nodiscard]] virtual bool sound() const noexcept = 0;
 
 protected:
-    policy_calls() = default;
-    policy_calls(policy_calls const&) = default;
-    policy_calls(policy_calls&&) = default;
-    policy_calls& operator=(policy_calls const&) = default;
-    policy_calls& operator=(policy_calls&&) = default;
-    virtual ~policy_calls() = default;
+    policy_calls(node_id const& id, policy_traits const& traits) noexcept : id_{id}, traits_{traits} {}
+
+    [[nodiscard]] policy_recorder const& notes() const noexcept { return notes_; }
+    /// A restored memory image repeats its counters and random numbers, but not the nanoseconds at which its inputs
+    /// arrive. So every nonce also depends on the times of all frames so far.
+    [[nodiscard]] std::uint64_t next_nonce_salt(time_point now) noexcept {
+        constexpr std::uint64_t odd_multiplier = 0x9e3779b97f4a7c15ULL;
+        return nonce_salt_ = nonce_salt_ * odd_multiplier + static_cast<std::uint64_t>(now.time_since_epoch().count());
+    }
+
+private:
+    policy_recorder notes_{nullptr};
+    std::uint64_t nonce_salt_ = 0;
+    node_id id_;
+    policy_traits traits_;
 };
 
 } // namespace gossip::detail

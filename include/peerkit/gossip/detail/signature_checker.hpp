@@ -18,15 +18,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// This node's identity, in the form that `crypto::sign_record` and its siblings expect.
-struct local_signer {
-    policy_calls const& policies;
-    local_node const& self;
-
-    [[nodiscard]] node_id const& id() const noexcept { return self.id(); }
-    [[nodiscard]] crypto::signature sign(byte_view text) const noexcept { return policies.sign(text); }
-};
-
 /// Verifies the signatures of records, entries and broadcasts under a rate limit.
 ///
 /// Verification is the most expensive work that another node can cause. It is charged to the member that sent the

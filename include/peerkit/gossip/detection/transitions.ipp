@@ -146,7 +146,8 @@ PEERKIT_DECL void transitions::suspect(context node, slot at, std::span<short_id
     if (node.suspicions().full()) return node.refuse(gossip_error::too_many_suspicions);
     auto bounds = node.policies().time_to_refute(node.tunables(), node.table().reachable());
     for (duration* const time : {&bounds.shortest, &bounds.longest, &bounds.look_gap}) *time = node.stretch(*time);
-    bounds = node.policies().time_to_refute_for({row.record(), flaps_.history_of(row.key, node.now())}, bounds);
+    bounds = node.policies().time_to_refute_for(node.tunables(), {row.record(), flaps_.history_of(row.key, node.now())},
+                                                bounds);
     bounds.look_gap = std::max(bounds.look_gap, node.response_timeout(at));
     conclude(node, at, member_state::suspect);
     node.suspicions().start(node.table(), at, accusers, bounds, node.now());

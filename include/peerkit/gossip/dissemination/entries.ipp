@@ -43,8 +43,8 @@ PEERKIT_DECL result<void> entries::erase(context node, std::string_view key) {
 PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte_view value, bool erased) {
     std::array<std::byte, wire::entry_view::most> buffer;
     std::uint64_t const version = std::max(version_, session_base_) + 1;
-    auto const signed_entry = crypto::sign_entry(local_signer{node.policies(), node.self()}, node.self().network(),
-                                                 version, key, value, erased, node.signatures().buffer(), buffer);
+    auto const signed_entry = crypto::sign_entry(node.policies(), node.self().network(), version, key, value, erased,
+                                                 node.signatures().buffer(), buffer);
     if (!signed_entry) return fail(signed_entry.error());
     // This tombstone evicts an older one. `on_own_entry` must not let that one's key come back.
     if (erased && store_.erased(node.self().own_slot()) >= limits::erased) forgotten_through_ = version_;

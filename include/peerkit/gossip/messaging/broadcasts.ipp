@@ -44,9 +44,9 @@ PEERKIT_DECL result<std::uint64_t> broadcasts::send(context node, std::string_vi
     }
     if (!send_limit_.take(node.now())) return fail(gossip_error::too_many_messages, 0, "broadcasts");
     sign_buffer_.resize(size);
-    auto const broadcast = crypto::sign_broadcast(local_signer{node.policies(), node.self()}, node.self().network(),
-                                                  node.self().newest_session(), sequence_ + 1, topic, payload,
-                                                  node.signatures().buffer(), sign_buffer_);
+    auto const broadcast =
+        crypto::sign_broadcast(node.policies(), node.self().network(), node.self().newest_session(), sequence_ + 1,
+                               topic, payload, node.signatures().buffer(), sign_buffer_);
     if (!broadcast) return fail(broadcast.error());
     retain(node, *broadcast, sign_timestamp(node, *broadcast), node.now());
     tallies_.on_sent(broadcast->session(), ++sequence_);

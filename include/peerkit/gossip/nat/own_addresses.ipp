@@ -90,8 +90,8 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, s
     std::size_t const optional_size = (node.self().load().is_overloaded(node.now()) ? 2 : 1) * empty_block;
     auto const signed_record = [&](description const& self) {
         auto const sign_with = [&](byte_view included) {
-            return crypto::sign_record(local_signer{node.policies(), node.self()}, node.self().network(), self,
-                                       incarnation, left, buffer, included);
+            return crypto::sign_record(node.policies(), node.self().network(), self, incarnation, left, buffer,
+                                       included);
         };
         // A description near the size limit leaves too little space, so drop blocks from the end.
         for (std::size_t const included : {size + optional_size, size + empty_block, size}) {

@@ -126,8 +126,10 @@ template <typename Source>
 } // namespace detail
 
 PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, node_config config,
-                                               network_id const& network, node_id const& self,
-                                               store::record_check verify, logic_maker const& make) {
+                                               std::unique_ptr<gossip::detail::policy_calls> policies,
+                                               crypto::xchacha_sealing* key_ring, store::record_check verify) {
+    network_id const network = crypto::network_id_of(config.network);
+    node_id const self = policies->id();
     if (auto const invalid = config.discovery.configuration_error()) return fail(*invalid);
     auto generator = crypto::secure_rng::make();
     if (!generator) return fail(generator.error());
@@ -187,9 +189,9 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     options.subnets = own_subnets(interfaces, family);
     bool const watch = bound.is_unspecified() && config.follow_interfaces;
     options.recorder = config.recorder;
-    auto [logic, ring] = make(std::move(options));
+    auto core = std::make_unique<peerkit::node::node_core>(std::move(policies), std::move(options));
     config.key_operators.push_back(self); // so that `change_network_key` can treat this node like any member
-    detail::key_keeper keys{ring, std::move(config.key_file), std::move(config.key_operators)};
+    detail::key_keeper keys{key_ring, std::move(config.key_file), std::move(config.key_operators)};
     detail::address_advertiser::options addresses{.advertised = std::move(advertised), .family = family};
     *addresses.routes = detail::peer_routes::for_socket(
         bound, interfaces, auto_addresses ? std::span<typed_address const>{} : addresses.advertised);
@@ -200,7 +202,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         .local = listening,
         .datagrams = std::move(config.datagrams),
         .send_queue = config.send_queue,
-        .logic = std::move(logic),
+        .logic = std::move(core),
         .tunables = config.tunables,
         .store = std::move(*memory),
         .search = {std::move(config.discovery), std::move(config.resolver), std::move(config.http),
@@ -219,8 +221,10 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     return {};
 }
 
-PEERKIT_NODE_DECL peerkit::node::node_core const& node_base::logic_core() const noexcept { return runtime_->logic(); }
-PEERKIT_NODE_DECL peerkit::node::node_core& node_base::logic_core() noexcept { return runtime_->logic(); }
+PEERKIT_NODE_DECL peerkit::node::node_core const& node_base::logic() const noexcept { return runtime_->logic(); }
+PEERKIT_NODE_DECL gossip::detail::policy_calls& node_base::policy_objects() noexcept {
+    return runtime_->logic().engine().policy_objects();
+}
 PEERKIT_NODE_DECL void node_base::recheck_keys() { runtime_->recheck_keys(); }
 
 PEERKIT_NODE_DECL result<void> node_base::start() { return runtime_->start(); }
@@ -638,7 +642,7 @@ PEERKIT_NODE_DECL void node_base::request_nested(outgoing_request request,
                                                  std::function<void(result<std::vector<std::byte>>)> on_response) {
     request.waits = true;
     auto start = [runtime = runtime_, request = std::move(request),
-                  reserve = logic_core().engine().numbers().max_requests / 4](auto operation) mutable {
+                  reserve = logic().engine().numbers().max_requests / 4](auto operation) mutable {
         operation->reserved_slots = reserve;
         start_request(runtime, std::move(request), std::move(operation));
     };
@@ -750,7 +754,7 @@ PEERKIT_NODE_DECL bool node_base::expects_cluster() const { return runtime_->exp
 
 PEERKIT_NODE_DECL bool node_base::may_have_unseen_peers() const noexcept { return runtime_->may_have_unseen_peers(); }
 
-PEERKIT_NODE_DECL std::uint64_t node_base::own_incarnation() const noexcept { return logic_core().incarnation(); }
+PEERKIT_NODE_DECL std::uint64_t node_base::own_incarnation() const noexcept { return logic().incarnation(); }
 
 PEERKIT_NODE_DECL std::shared_ptr<stop_state> const& node_base::stopping() const noexcept {
     return runtime_->stopping();

@@ -28,57 +28,67 @@ struct idle_compression : wire::no_compression {
 };
 using default_policies = gossip::policies<crypto::fake_identity, crypto::fake_sealing, seeded_rng>;
 
-/// The fast path lies between the calls of `open` and `expand`. To switch it off, this engine hides the type of a ping
-/// from the first call to the second. A ping that never reaches `expand` took the fast path.
-class switchable_engine : public gossip::engine<default_policies::with_compression<idle_compression>> {
-public:
-    using engine::engine;
+using policy_set = gossip::detail::policy_set<default_policies::with_compression<idle_compression>>;
 
-    void on_datagram(byte_span frame, ip_endpoint const& from, time_point at, gossip::outbox& actions) {
-        last_sender = engine::on_datagram(frame, from, at, actions);
-        if (std::exchange(ping_unread_, false)) ++short_pings;
-        record(actions);
-    }
-    void on_tick(time_point at, gossip::outbox& actions) {
-        engine::on_tick(at, actions);
-        record(actions);
-    }
+/// The fast path lies between the calls of `open` and `expand`. To switch it off, these policies hide the type of a
+/// ping from the first call to the second. A ping that never reaches `expand` took the fast path.
+struct switchable_policies : policy_set {
+    using policy_set::policy_set;
 
-    bool has_short_way = true;
-    std::size_t short_pings = 0;
-    short_id last_sender{};
-    gossip::output_digest output; ///< of all actions, with their events and bytes
-
-private:
     static constexpr auto ping_type = static_cast<std::byte>(message_type::ping);
 
     crypto::seal_state open(crypto::pair_key const& pair, std::uint32_t key_id, crypto::nonce_view nonce, byte_view ad,
                             byte_span text) const noexcept override {
         auto const state =
-            crypto::open_with(keys_.sealing, key_id, nonce, crypto::detail::bound_data{ad, pair}.bytes(), text);
-        ping_unread_ =
-            state == crypto::seal_state::opened && text.size() > wire::envelope::tail && text[0] == ping_type;
-        if (ping_unread_ && !has_short_way) text[0] = ~ping_type;
+            crypto::open_with(secrets.sealing, key_id, nonce, crypto::detail::bound_data{ad, pair}.bytes(), text);
+        ping_unread = state == crypto::seal_state::opened && text.size() > wire::envelope::tail && text[0] == ping_type;
+        if (ping_unread && !has_short_way) text[0] = ~ping_type;
         return state;
     }
     result<byte_span> expand(byte_span plain, std::size_t, gossip::counters&) noexcept override {
-        if (std::exchange(ping_unread_, false)) plain[0] = ping_type;
+        if (std::exchange(ping_unread, false)) plain[0] = ping_type;
         return plain;
     }
+
+    world_keys secrets;
+    bool has_short_way = true;
+    mutable bool ping_unread = false;
+};
+
+class switchable_engine : public gossip::engine_core {
+public:
+    switchable_engine(crypto::fake_identity identity, crypto::fake_sealing sealing, seeded_rng random, options chosen)
+        : engine_core{
+              std::unique_ptr<policy_set>{new switchable_policies{identity, sealing, random, {}, {}, {}, {}, {}}},
+              std::move(chosen)} {}
+
+    [[nodiscard]] switchable_policies& switches() { return static_cast<switchable_policies&>(policy_objects()); }
+    void on_datagram(byte_span frame, ip_endpoint const& from, time_point at, gossip::outbox& actions) {
+        last_sender = engine_core::on_datagram(frame, from, at, actions);
+        if (std::exchange(switches().ping_unread, false)) ++short_pings;
+        record(actions);
+    }
+    void on_tick(time_point at, gossip::outbox& actions) {
+        engine_core::on_tick(at, actions);
+        record(actions);
+    }
+
+    std::size_t short_pings = 0;
+    short_id last_sender{};
+    gossip::output_digest output; ///< of all actions, with their events and bytes
+
+private:
     void record(gossip::outbox const& actions) {
         output.actions(actions, 0);
         for (std::size_t i = 0; i < actions.size(); ++i) output.sealed({}, {}, actions[i].bytes);
     }
-
-    world_keys keys_;
-    mutable bool ping_unread_ = false;
 };
 
 /// An engine and its scripted peers. The seed decides what the peers do.
 class random_traffic : public basic_stage<switchable_engine> {
 public:
     random_traffic(std::uint64_t seed, bool has_short_way) : basic_stage{engine_settings()}, rng_{seed} {
-        (*this)->has_short_way = has_short_way;
+        (*this)->switches().has_short_way = has_short_way;
         REQUIRE(start());
         for (std::uint64_t n = 1; n <= 4; ++n) {
             puppet& peer = *peers_.emplace_back(&add(n));

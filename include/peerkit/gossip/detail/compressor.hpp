@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compresses packets and expands them, with the compression policy of the engine.
-#ifndef PEERKIT_GOSSIP_CONNECTIONS_COMPRESSOR_HPP
-#define PEERKIT_GOSSIP_CONNECTIONS_COMPRESSOR_HPP
+#ifndef PEERKIT_GOSSIP_DETAIL_COMPRESSOR_HPP
+#define PEERKIT_GOSSIP_DETAIL_COMPRESSOR_HPP
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
