@@ -456,13 +456,14 @@ private:
     PEERKIT_DECL void on_packet(wire::packet_view const& packet, origin const& source, std::size_t received);
     template <typename F>
     void for_each_message(wire::packet_view const& packet, F&& f) const;
-    PEERKIT_DECL void apply(wire::message const& m, origin const& from, reply& answer);
-    PEERKIT_DECL void compare_incarnation(std::uint64_t incarnation, origin const& from, reply& answer) noexcept;
-    PEERKIT_DECL void on_ack(wire::message const& m, origin const& from, reply& answer);
-    [[nodiscard]] membership::announced_address note_source(reply const& answer, origin const& from,
+    PEERKIT_DECL void apply(wire::message const& m, origin const& from, packet_notes& said, reply& answer);
+    PEERKIT_DECL void compare_incarnation(std::uint64_t incarnation, origin const& from, packet_notes& said,
+                                          reply& answer) noexcept;
+    PEERKIT_DECL void on_ack(wire::message const& m, origin const& from, packet_notes& said);
+    [[nodiscard]] membership::announced_address note_source(packet_notes const& said, origin const& from,
                                                             slot sender) noexcept;
-    PEERKIT_DECL void send_reply(reply const& answer, origin const& from);
-    PEERKIT_DECL void reply_to_digest(reply& answer, origin const& from);
+    PEERKIT_DECL void send_reply(packet_notes const& said, reply const& answer, origin const& from);
+    PEERKIT_DECL void reply_to_digest(packet_notes& said, reply& answer, origin const& from);
     [[nodiscard]] PEERKIT_DECL static std::optional<std::uint64_t> ping_nonce_unless_ack(
         wire::packet_view const& packet) noexcept;
     [[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> counter_before_ping(wire::packet_view const& packet,
@@ -493,11 +494,11 @@ private:
     PEERKIT_DECL void count_undecryptable(error const& why, byte_view frame, ip_endpoint const& from) noexcept;
 
     // detail/engine_members.ipp
-    PEERKIT_DECL void on_new_record(byte_view bytes, origin const& from, reply& answer);
-    PEERKIT_DECL void on_record(byte_view bytes, origin const& from, reply& answer);
+    PEERKIT_DECL void on_new_record(byte_view bytes, origin const& from, packet_notes& said, reply& answer);
+    PEERKIT_DECL void on_record(byte_view bytes, origin const& from, packet_notes& said, reply& answer);
     PEERKIT_DECL void on_known_record(slot at, bool in_exchange, bool as_dead);
     PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
-    [[nodiscard]] PEERKIT_DECL bool trustworthy(wire::record_view const& record, origin const& from, reply& answer,
+    [[nodiscard]] PEERKIT_DECL bool trustworthy(wire::record_view const& record, origin const& from, packet_notes& said,
                                                 slot at);
     [[nodiscard]] PEERKIT_DECL static bool shares_version(wire::record_view const& record) noexcept;
     [[nodiscard]] PEERKIT_DECL bool is_supported(wire::record_view const& record) const noexcept;
@@ -563,7 +564,8 @@ private:
     [[nodiscard]] PEERKIT_DECL bool accepts_by_any_route(wire::record_view const& record, slot at);
     [[nodiscard]] PEERKIT_DECL bool accepts_greeting(wire::record_view const& record, ip_endpoint const& from);
     [[nodiscard]] PEERKIT_DECL bool is_stranger(stream_state const& s) const noexcept;
-    [[nodiscard]] PEERKIT_DECL bool apply_stranger_message(stream_state& s, wire::message const& m, reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool apply_stranger_message(stream_state& s, wire::message const& m, packet_notes& said,
+                                                           reply& answer);
     PEERKIT_DECL void answer_stranger(stream_state& s, reply const& answer);
     PEERKIT_DECL void open_exchange(stream_state& s);
     PEERKIT_DECL void exclude(slot at);
@@ -579,9 +581,9 @@ private:
     PEERKIT_DECL void dial_next_address(stream_state const& failed);
     PEERKIT_DECL void on_established(stream_state& s);
     [[nodiscard]] PEERKIT_DECL bool apply_stream_message(stream_id id, wire::message const& m, bool as_dead,
-                                                         reply& answer);
-    [[nodiscard]] PEERKIT_DECL bool on_fragment(stream_state& s, byte_view body, reply& answer);
-    [[nodiscard]] PEERKIT_DECL bool reply_on_stream(stream_state& s, reply& answer);
+                                                         packet_notes& said, reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool on_fragment(stream_state& s, byte_view body, packet_notes& said, reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool reply_on_stream(stream_state& s, packet_notes& said, reply& answer);
     PEERKIT_DECL void tick_streams();
     PEERKIT_DECL void share(stream_state& s);
     PEERKIT_DECL void on_progress(stream_state& s, std::uint64_t bytes_read);

@@ -32,8 +32,9 @@ PEERKIT_DECL stream_state* connection_table::find(stream_id id) noexcept {
 }
 
 PEERKIT_DECL void connection_table::share(stream_state& s) {
-    if (!s.shared) shared_.insert(hash(s.partner), s.id);
-    s.shared = true;
+    if (s.mode != stream_mode::single) return;
+    shared_.insert(hash(s.partner), s.id);
+    s.mode = stream_mode::shared;
 }
 
 PEERKIT_DECL stream_state* connection_table::shared_with(short_id partner) noexcept {
@@ -99,7 +100,7 @@ PEERKIT_DECL stream_id connection_table::dial_member(context node, slot at, purp
 PEERKIT_DECL bool connection_table::drop_idlest(context node) {
     stream_state const* idlest = nullptr;
     for (stream_state const& s : streams_) {
-        if (s.shared && (idlest == nullptr || s.deadline < idlest->deadline) && !is_busy(node, s)) idlest = &s;
+        if (s.is_shared() && (idlest == nullptr || s.deadline < idlest->deadline) && !is_busy(node, s)) idlest = &s;
     }
     if (idlest != nullptr) drop(node, idlest->id, std::nullopt, true);
     return idlest != nullptr;
@@ -122,7 +123,7 @@ PEERKIT_DECL void connection_table::drop(context node, stream_id id, std::option
     if (found == nullptr) return;
     stream_state const s = std::move(*found);
     positions_.erase(hash(id), position_of(*found));
-    if (s.shared) shared_.erase(hash(s.partner), id);
+    if (s.is_shared()) shared_.erase(hash(s.partner), id);
     if (stream_state& last = streams_.back(); found != &last) {
         positions_.erase(hash(last.id), position_of(last));
         positions_.insert(hash(last.id), position_of(*found));
@@ -132,7 +133,7 @@ PEERKIT_DECL void connection_table::drop(context node, stream_id id, std::option
     streams_.pop_back();
     deadlines_.set(streams_.size(), never);
     node.upcalls().on_connection_ended(s, why.has_value());
-    if (s.is_tunnel) node.tcp_fallback().on_closed(node, s);
+    if (s.is_tunnel()) node.tcp_fallback().on_closed(node, s);
     if (close) node.out().close_stream(id);
     if (why) node.upcalls().on_connection_failed(s, *why);
 }
@@ -151,19 +152,19 @@ PEERKIT_DECL bool connection_table::may_stay(const_context node, short_id key) c
 }
 
 PEERKIT_DECL void connection_table::arm(stream_state const& s, time_point now) noexcept {
-    bool const is_due = s.outdated || s.flow.owes_report();
+    bool const is_due = s.is_outdated() || s.flow.owes_report();
     deadlines_.set(position_of(s), std::min({is_due ? now : s.deadline, s.flow.report_due(), s.flow.resume_at()}));
 }
 
 PEERKIT_DECL void connection_table::outdate(stream_state& s, time_point now) noexcept {
-    s.outdated = true;
+    s.health = stream_health::outdated;
     arm(s, now);
 }
 
 PEERKIT_DECL void connection_table::outdate_stale(const_context node, wire::record_view const& before,
                                                   wire::record_view const& now) noexcept {
     for (stream_state& s : streams_) {
-        if (s.partner != now.short_id() || (!s.shared && s.use != purpose::request)) continue;
+        if (s.partner != now.short_id() || (!s.is_shared() && s.use != purpose::request)) continue;
         auto const announces = [&](wire::record_view const& record) {
             return membership::announcement_of(record, s.where).as != announced_as::nothing;
         };
@@ -198,9 +199,9 @@ PEERKIT_DECL int connection_table::check_invariants(const_context node) const no
     if (unpooled_count(node) > node.tunables().max_streams) return 33;
     for (stream_state const& s : streams_) {
         time_point const due =
-            s.outdated || s.flow.owes_report() ? node.now() : std::min(s.deadline, s.flow.report_due());
+            s.is_outdated() || s.flow.owes_report() ? node.now() : std::min(s.deadline, s.flow.report_due());
         if (deadlines_[position_of(s)] > std::max(due, node.now())) return 34;
-        if (s.shared && !shared_.find(hash(s.partner), [&](stream_id id) { return id == s.id; })) return 35;
+        if (s.is_shared() && !shared_.find(hash(s.partner), [&](stream_id id) { return id == s.id; })) return 35;
     }
     return 0;
 }

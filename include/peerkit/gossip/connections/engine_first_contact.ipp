@@ -98,11 +98,12 @@ PEERKIT_DECL void engine_core::on_hello_ack(hello_packet const& message, wire::e
                                             ip_endpoint const& source) {
     origin const from{source, head.sender};
     if (!transport_.acks_hello(message.nonce, source, now())) return refuse(gossip_error::unexpected_ack);
+    packet_notes said;
     reply answer;
-    answer.answered = true;
+    said.answered = true;
     if (wire::record_view::trusted(message.record).short_id() == key_) {
         // The responder remembers a later incarnation of this node.
-        return on_record(message.record, from, answer);
+        return on_record(message.record, from, said, answer);
     }
     auto const find_record = [&] { return table_.find_same(wire::record_view::trusted(message.record)); };
     if (slot const same = find_record(); same != no_slot) {
@@ -115,7 +116,7 @@ PEERKIT_DECL void engine_core::on_hello_ack(hello_packet const& message, wire::e
         return;
     }
     bool const was_alive = is_live(table_.find(from.sender));
-    on_record(message.record, from, answer);
+    on_record(message.record, from, said, answer);
     if (find_record() == no_slot) {
         // It restarted below the incarnation that this node remembers. A state exchange lets it continue above that.
         if (is_stale_record(message.record)) exchange_at(from.source);
@@ -168,8 +169,9 @@ PEERKIT_DECL void engine_core::on_hello(hello_packet const& message, wire::envel
         return challenge_stale_session(previous, head, message.nonce, from);
     }
 
+    packet_notes said;
     reply answer;
-    on_record(message.record, {.source = from, .sender = head.sender, .called = true, .row = previous}, answer);
+    on_record(message.record, {.source = from, .sender = head.sender, .called = true, .row = previous}, said, answer);
     slot const at = table_.find(head.sender);
     if (at == no_slot) return;
     if (table_[at].revoked() || !equal(table_[at].record().run_key(), record->run_key())) {

@@ -280,14 +280,15 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     if (sender != no_slot) contacts_.heard.note(sender, now);
     last_frame_ = now;
     transitions_.on_heard_from(*this, sender);
-    if (s->shared && sender != no_slot) detail::accusations::on_shared_frame(*this, sender);
-    if (s->shared || s->is_tunnel) { // only idleness ends it
+    if (s->is_shared() && sender != no_slot) detail::accusations::on_shared_frame(*this, sender);
+    if (s->mode != detail::stream_mode::single) { // only idleness ends it
         s->received = 0;
         s->deadline = now + tuning().stream_timeout;
     }
     s->received += packet->bytes().size(); // the decompressed size, which is the actual work
     s->flow.on_read(detail::bytes_to_report(packet->bytes()));
     transport_.allowance() = frame.size() * 3;
+    packet_notes said;
     reply answer;
     bool done = false;
     short_id const partner = s->partner;
@@ -298,7 +299,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
         if (m.type == wire::message_type::tunnelled)
             datagram = m.record;
         else if (!done)
-            done = apply_stream_message(id, m, as_dead, answer);
+            done = apply_stream_message(id, m, as_dead, said, answer);
     });
     s = connections_.find(id);
     if (s == nullptr) return;
@@ -309,24 +310,24 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     if (std::exchange(s->awaits_record, false)) detail::push_pull::begin(*this, *s);
     s->brought += push_pull_.newcomer_count() - newcomers;
     // In a TCP probe, the two sides continue anti-entropy in turns until one has nothing to add.
-    if (answer.compared)
-        done = done || !reply_on_stream(*s, answer);
+    if (said.compared)
+        done = done || !reply_on_stream(*s, said, answer);
     else if (s->use == purpose::probe)
         done = true;
     else if (!done && s->use == purpose::serve && !s->exchanging && !answer.empty())
-        (void)reply_on_stream(*s, answer);
+        (void)reply_on_stream(*s, said, answer);
     if (done) {
         if (s->exchanging) detail::push_pull::finish(*this, *s);
         connections_.drop(*this, id, std::nullopt, true);
     }
-    if (answer.compared && answer.compared->whole) {
+    if (said.compared && said.compared->whole) {
         if (slot const at = table_.find(partner); at != no_slot) digest_sync_.start_push_pull(*this, at);
     }
     updates_.schedule(*this);
 }
 
 /// Returns false if there was nothing to send.
-PEERKIT_DECL bool engine_core::reply_on_stream(stream_state& s, reply& answer) {
+PEERKIT_DECL bool engine_core::reply_on_stream(stream_state& s, packet_notes& said, reply& answer) {
     bool has_written = false;
     transport_.send_frame(*this, s, [&](wire::packet_writer& packet) {
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
@@ -339,9 +340,9 @@ PEERKIT_DECL bool engine_core::reply_on_stream(stream_state& s, reply& answer) {
             updates_.write_member(*this, answer.announces[i], packet);
         if (!answer.empty()) updates_.piggyback(*this, packet);
         if (answer.ack_count != 0) broadcasts_.write_offer(*this, packet);
-        if (answer.compared) {
+        if (said.compared) {
             origin const from{s.where, s.partner, true};
-            digest_sync_.write_tcp_response(*this, answer, from, s.use != purpose::serve, packet);
+            digest_sync_.write_tcp_response(*this, said, answer, from, s.use != purpose::serve, packet);
         }
         has_written = !packet.empty();
     });
@@ -350,12 +351,14 @@ PEERKIT_DECL bool engine_core::reply_on_stream(stream_state& s, reply& answer) {
 
 /// Returns true to skip the rest of the frame. Takes an id, because the previous message may have opened or closed
 /// connections and so moved this one.
-PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message const& m, bool as_dead, reply& answer) {
+PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message const& m, bool as_dead,
+                                                    packet_notes& said, reply& answer) {
     stream_state* const found = connections_.find(id);
     if (found == nullptr) return true;
     stream_state& s = *found;
-    if (is_stranger(s) && m.type != wire::message_type::exchange_begin) return apply_stranger_message(s, m, answer);
-    origin from{s.where, s.partner, true, s.exchanging || answer.compared, as_dead};
+    if (is_stranger(s) && m.type != wire::message_type::exchange_begin)
+        return apply_stranger_message(s, m, said, answer);
+    origin from{s.where, s.partner, true, s.exchanging || said.compared, as_dead};
     from.key_id = s.session.key_id();
     auto const protocol_error = [&](char const* field) {
         refuse(gossip_error::stream_protocol);
@@ -366,23 +369,23 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
     case wire::message_type::exchange_begin:
         return detail::push_pull::on_begin(*this, m, s) ? false : protocol_error("exchange_begin");
     case wire::message_type::exchange_end: return push_pull_.on_end(*this, s) ? true : protocol_error("exchange_end");
-    case wire::message_type::ack: on_ack(m, from, answer); return false;
-    case wire::message_type::announce: on_record(m.record, from, answer); return false;
+    case wire::message_type::ack: on_ack(m, from, said); return false;
+    case wire::message_type::announce: on_record(m.record, from, said, answer); return false;
     case wire::message_type::progress: on_progress(s, m.nonce); return false;
     case wire::message_type::arrived:
-        if (s.reports && !s.shared && sender_slot(from) != no_slot) share(s);
+        if (s.reports && s.mode == detail::stream_mode::single && sender_slot(from) != no_slot) share(s);
         request_server_.on_arrived(*this, m.record, from, id);
         return false;
-    case wire::message_type::fragment: return on_fragment(s, m.record, answer);
+    case wire::message_type::fragment: return on_fragment(s, m.record, said, answer);
     case wire::message_type::request: request_server_.on_request(*this, m.record, from, id, answer); return false;
-    case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return !s.shared;
+    case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return !s.is_shared();
     case wire::message_type::connect: return on_connect(s, m.subject);
-    default: apply(m, from, answer); return false;
+    default: apply(m, from, said, answer); return false;
     }
 }
 
 /// Applies the request or response that a fragment completes. Returns true to skip the rest of the frame.
-PEERKIT_DECL bool engine_core::on_fragment(stream_state& s, byte_view body, reply& answer) {
+PEERKIT_DECL bool engine_core::on_fragment(stream_state& s, byte_view body, packet_notes& said, reply& answer) {
     stream_id const id = s.id;
     if (table_.find(s.partner) == no_slot) answer.want(s.partner, 0);
     s.flow.on_fragment_read(now());
@@ -394,7 +397,7 @@ PEERKIT_DECL bool engine_core::on_fragment(stream_state& s, byte_view body, repl
     wire::message m;
     if (packet && packet->count() == 1 && packet->messages().next(m) &&
         (m.type == wire::message_type::request || m.type == wire::message_type::response))
-        return apply_stream_message(id, m, false, answer);
+        return apply_stream_message(id, m, false, said, answer);
     refuse(gossip_error::stream_protocol);
     connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, "fragment"}, true);
     return true;
@@ -417,8 +420,8 @@ PEERKIT_DECL void engine_core::tick_streams() {
     for (std::size_t i = 0; (i = connections_.next_due(i, now())) != detail::deadline_tree::none;) {
         stream_state& s = connections_.all()[i];
         if (s.flow.resume_at() <= now()) resume_writing(s);
-        if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
-            if (!s.outdated) refuse(gossip_error::stream_timed_out);
+        if (s.is_outdated() || (s.flow.overdue() && s.flow.report_due() <= now())) {
+            if (!s.is_outdated()) refuse(gossip_error::stream_timed_out);
             connections_.drop(*this, s.id, std::nullopt, true);
             i = 0;
         } else if (s.flow.report_due() <= now()) {
@@ -426,9 +429,9 @@ PEERKIT_DECL void engine_core::tick_streams() {
         } else if (s.deadline > now()) {
             connections_.arm(s, now());
             ++i;
-        } else if (s.shared && detail::connection_table::is_busy(*this, s)) {
+        } else if (s.is_shared() && detail::connection_table::is_busy(*this, s)) {
             s.deadline = now() + tuning().stream_timeout;
-        } else if (s.shared || s.is_tunnel) {
+        } else if (s.mode != detail::stream_mode::single) {
             connections_.drop(*this, s.id, std::nullopt, true); // idle
             i = 0;
         } else {
@@ -451,7 +454,7 @@ PEERKIT_DECL void engine_core::share(stream_state& s) {
 
 PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_read) {
     if (s.flow.on_report(bytes_read, now())) request_client_.on_progress(*this, s.partner);
-    s.stalled = s.stalled && s.flow.overdue();
+    if (s.health == detail::stream_health::stalled && !s.flow.overdue()) s.health = detail::stream_health::working;
     transport_.send_scheduled(*this, s);
     resume_writing(s);
 }
@@ -474,12 +477,13 @@ PEERKIT_DECL void engine_core::report_progress() {
 PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
     s.flow.wait_until(now() + tuning().stream_timeout);
     paths_.on_stall(now());
-    if (connections_.all().find_if(
-            [&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
+    if (connections_.all().find_if([&](stream_state const& other) {
+            return other.health == detail::stream_health::stalled && other.partner == s.partner;
+        }))
         return;
-    s.stalled = true;
+    s.health = std::max(s.health, detail::stream_health::stalled);
     if (detail::is_relayed(s.where)) paths_.avoid_relay(*this, table_.find(s.partner), detail::relay_of(s.where));
-    if (s.shared) request_client_.on_stream_stalled(*this, s);
+    if (s.is_shared()) request_client_.on_stream_stalled(*this, s);
 }
 
 } // namespace gossip

@@ -64,7 +64,8 @@ PEERKIT_DECL void tcp_fallback::on_dialled(context node, stream_state& s) {
 }
 
 PEERKIT_DECL bool tcp_fallback::accept(context node, stream_state& s) {
-    bool const is_plain = s.use == purpose::serve && !s.shared && !s.exchanging && !is_relayed(s.where);
+    bool const is_plain =
+        s.use == purpose::serve && s.mode == stream_mode::single && !s.exchanging && !is_relayed(s.where);
     if (!is_plain || !node.relay_server().is_enabled() || node.table().find(s.partner) == no_slot) return false;
     add(node, s, node.now());
     return true;
@@ -107,11 +108,11 @@ PEERKIT_DECL bool tcp_fallback::has_received_udp(context node) const noexcept {
 
 PEERKIT_DECL void tcp_fallback::add(context node, stream_state& s, time_point usable_at) {
     for (stream_state& older : node.connections().all()) {
-        if (older.is_tunnel && older.partner == s.partner && older.use == s.use)
+        if (older.is_tunnel() && older.partner == s.partner && older.use == s.use)
             node.connections().outdate(older, node.now());
     }
     tunnels_.erase_if([&](tunnel const& older) { return older.partner == s.partner && older.where == s.where; });
-    s.is_tunnel = true;
+    s.mode = stream_mode::tunnel;
     s.flow.begin(node.tunables().stream_timeout / 5);
     tunnels_.push_back({s.id, s.partner, s.where, usable_at});
     node.connections().arm(s, node.now());
@@ -123,7 +124,7 @@ PEERKIT_DECL void tcp_fallback::maintain(context node, short_id relay) {
         [&](stream_state const& s) { return s.use == purpose::tunnel && s.partner == relay && s.works(); });
     if (own == nullptr) {
         node.connections().dial_member(node, at, purpose::tunnel, 0);
-    } else if (own->is_tunnel) {
+    } else if (own->is_tunnel()) {
         node.notify_udp_blocked(at);
         node.transport().send_challenge(node, at, own->where); // also keeps the tunnel open
         is_testing_udp_ = true;

@@ -221,13 +221,14 @@ PEERKIT_DECL bool engine_core::is_stranger(stream_state const& s) const noexcept
 }
 
 /// Returns true to skip the rest of the frame.
-PEERKIT_DECL bool engine_core::apply_stranger_message(stream_state& s, wire::message const& m, reply& answer) {
+PEERKIT_DECL bool engine_core::apply_stranger_message(stream_state& s, wire::message const& m, packet_notes& said,
+                                                      reply& answer) {
     if (m.type == wire::message_type::ping) answer.ack(m.nonce); // a TCP probe has the record after the ping
     if (m.type == wire::message_type::want && m.subject == key_) answer.announce(self_);
     if (m.type != wire::message_type::announce || wire::record_view::trusted(m.record).short_id() != s.partner)
         return m.type == wire::message_type::exchange_end;
     stream_id const id = s.id;
-    on_record(m.record, {s.where, s.partner, true, s.exchanging || s.awaits_record}, answer);
+    on_record(m.record, {s.where, s.partner, true, s.exchanging || s.awaits_record}, said, answer);
     // The loser of a name conflict needs the exchange to learn of it.
     if (stream_state* const same = connections_.find(id))
         same->is_accepted = last_refusal_ == gossip_error::name_taken || last_refusal_ == gossip_error::table_full;

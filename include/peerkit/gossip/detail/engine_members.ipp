@@ -13,11 +13,11 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL void engine_core::on_record(byte_view bytes, origin const& from, reply& answer) {
+PEERKIT_DECL void engine_core::on_record(byte_view bytes, origin const& from, packet_notes& said, reply& answer) {
     if (slot const same = table_.find_same(wire::record_view::trusted(bytes)); same != no_slot)
         on_known_record(same, from.in_exchange, from.as_dead);
     else
-        on_new_record(bytes, from, answer);
+        on_new_record(bytes, from, said, answer);
 }
 
 /// Handles a record that this node already has. In anti-entropy, it means that the sender counts the member as live.
@@ -28,9 +28,9 @@ PEERKIT_DECL void engine_core::on_known_record(slot at, bool in_exchange, bool a
 }
 
 /// Handles a record that this node does not have yet. `bytes` are the body of a message of a checked packet.
-PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from, reply& answer) {
+PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from, packet_notes& said, reply& answer) {
     wire::record_key const key = wire::record_view::trusted(bytes).key();
-    if (key.subject == key_) return own_record_.on_record(*this, bytes, key, from, answer);
+    if (key.subject == key_) return own_record_.on_record(*this, bytes, key, from, said, answer);
     slot const at = table_.find(key.subject);
     if (at != no_slot && key.incarnation < table_[at].incarnation()) return refuse(gossip_error::stale);
     auto const record = wire::record_view::parse(bytes);
@@ -41,12 +41,12 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     if (at == no_slot && key.left && !record->revoked() && forgotten_.covers(key.subject, key.incarnation))
         return refuse(gossip_error::stale);
     if (at == no_slot && stays_pruned(*record, from.sender)) return refuse(gossip_error::stale);
-    if (!trustworthy(*record, from, answer, at)) return;
+    if (!trustworthy(*record, from, said, at)) return;
     bool const late = is_late(*record, from);
     // A dead member has no claim to a name that a live one uses.
     if (late && at != no_slot && name_holder(*record, at) != no_slot) return;
     if (!late && !claim_name(*record, at)) return;
-    answer.source.reset(); // it was that of the record held so far
+    said.source.reset(); // it was that of the record held so far
     if (at == no_slot) return insert(*record, late, from);
     if (record->incarnation() > table_[at].incarnation()) return renew(at, *record, from);
     resolve_conflict(at, *record, from);
@@ -145,7 +145,7 @@ PEERKIT_DECL gossip_error engine_core::refuse_version(wire::record_view const& r
 }
 
 /// The expensive checks, in the order of their cost. The caller has done the cheap ones.
-PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, origin const& from, reply& answer,
+PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, origin const& from, packet_notes& said,
                                            slot at) {
     // A revocation only ever excludes, so neither the lists nor the handler have a say in one that a peer passes on.
     bool const is_revocation = record.revoked() && (from.over_stream || from.row != no_slot);
@@ -159,7 +159,7 @@ PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, orig
                                    : record.first_endpoint());
         return false;
     }
-    if (!signatures_.verify(*this, record, from, answer)) return false;
+    if (!signatures_.verify(*this, record, from, said)) return false;
     if (is_revocation) return true;
     bool const is_direct = from.sender == record.short_id() && !detail::is_relayed(from.source);
     return accepts(record, {paths_.first_hop(*this, from.source), is_direct, from.over_stream, at != no_slot}, at);

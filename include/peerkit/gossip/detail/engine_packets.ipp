@@ -135,10 +135,11 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
     if (is_watching_addresses_) check_address_conflict(source);
     if (paths_.uses_nat_traversal() || detail::is_relayed(source.source)) paths_.on_packet(*this, source);
     reply answer;
-    answer.sender_was_alive = table_[source.row].state == member_state::alive;
-    if (transitions_.has_local_suspicions() || !answer.sender_was_alive) transitions_.on_heard_from(*this, source.row);
+    packet_notes said;
+    bool const was_alive = table_[source.row].state == member_state::alive;
+    if (transitions_.has_local_suspicions() || !was_alive) transitions_.on_heard_from(*this, source.row);
     for_each_message(packet, [&](wire::message const& m, bool as_dead) {
-        bool const is_digest = answer.compared.has_value();
+        bool const is_digest = said.compared.has_value();
         if (m.type == wire::message_type::announce) {
             if (slot const same = table_.find_same(wire::record_view::trusted(m.record)); same != no_slot)
                 return on_known_record(same, is_digest, as_dead); // the common case
@@ -146,13 +147,13 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
         origin from = source;
         from.in_exchange = is_digest;
         from.as_dead = as_dead;
-        apply(m, from, answer);
+        apply(m, from, said, answer);
     });
-    if (answer.compared)
-        reply_to_digest(answer, source);
+    if (said.compared)
+        reply_to_digest(said, answer, source);
     else if (!answer.empty())
-        send_reply(answer, source);
-    if (answer.contact_made && !answer.sender_was_alive) begin_exchange(source);
+        send_reply(said, answer, source);
+    if (said.contact_made && !was_alive) begin_exchange(source);
     updates_.schedule(*this);
 }
 
@@ -220,7 +221,7 @@ void engine_core::for_each_message(wire::packet_view const& packet, F&& f) const
 
 /// Dispatches one message to its component. `m.record` is the raw body, whatever the type. The caller filters out the
 /// member records that this node already has.
-PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from, reply& answer) {
+PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from, packet_notes& said, reply& answer) {
     using enum wire::message_type;
     switch (m.type) {
     case ping:
@@ -229,12 +230,12 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         [[fallthrough]];
     case hello:
         answer.ack(m.nonce);
-        compare_incarnation(m.incarnation, from, answer);
+        compare_incarnation(m.incarnation, from, said, answer);
         break;
     case ack:
         ring_.hear(m.epoch);
-        compare_incarnation(m.incarnation, from, answer);
-        on_ack(m, from, answer);
+        compare_incarnation(m.incarnation, from, said, answer);
+        on_ack(m, from, said);
         break;
     case nack:
         if (probe* const pending = prober_.find(m.nonce); pending != nullptr && m.nonce == pending->nonce()) {
@@ -250,8 +251,8 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         answer.question_of = m.subject;
         own_relays_.on_inbound_failure(*this);
         break;
-    case proof_for: answer.proof = m.record; break;
-    case announce: on_new_record(m.record, from, answer); break;
+    case proof_for: said.proof = m.record; break;
+    case announce: on_new_record(m.record, from, said, answer); break;
     // Unlike in SWIM, `dead` by default only starts or shortens a suspicion: this node's own final probes decide.
     case wire::message_type::suspect:
     case dead: on_accusation(m, from, answer); break;
@@ -262,9 +263,9 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
             refuse(gossip_error::unknown_subject);
         }
         break;
-    case observed: own_addresses_.on_observed(*this, m, from, answer); break;
-    case wire::message_type::broadcast: broadcasts_.on_broadcast(*this, m.record, from, answer); break;
-    case timestamp: answer.timestamp = m.record; break;
+    case observed: own_addresses_.on_observed(*this, m, from, said, answer); break;
+    case wire::message_type::broadcast: broadcasts_.on_broadcast(*this, m.record, from, said, answer); break;
+    case timestamp: said.timestamp = m.record; break;
     case user_message: request_server_.on_message(*this, m.record, from, answer); break;
     case arrived: request_server_.on_arrived(*this, m.record, from, stream_id{}); break;
     case progress: refuse(gossip_error::message_out_of_place); break;
@@ -278,16 +279,16 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case entry: entries_.on_entry(*this, m.record, from, answer); break;
     case wire::message_type::heartbeat:
         prober_.on_heartbeat(from.sender, now());
-        compare_incarnation(m.incarnation, from, answer);
+        compare_incarnation(m.incarnation, from, said, answer);
         break;
     case check: prober_.on_check(*this, m, from, answer); break;
     case heard:
-    case unheard: accusations_.on_witness_report(*this, m, from, answer); break;
+    case unheard: accusations_.on_witness_report(*this, m, from, said); break;
     case wire::message_type::digest:
     case wire::message_type::listing:
     case wire::message_type::sums:
     case entry_marks:
-    case wire::message_type::pull: digest_sync_.collect(*this, m, from, answer); break;
+    case wire::message_type::pull: digest_sync_.collect(*this, m, from, said, answer); break;
     case wire::message_type::connect: dial_backs_.on_connect(*this, m.subject, from); break;
     case ping_me: paths_.on_ping_me(*this, m.record, from); break;
     case seen: on_seen(m.record); break;
@@ -301,11 +302,11 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
 }
 
 /// Pings, acks and heartbeats carry the sender's incarnation, which reveals whether either side has a stale record.
-PEERKIT_DECL void engine_core::compare_incarnation(std::uint64_t incarnation, origin const& from,
+PEERKIT_DECL void engine_core::compare_incarnation(std::uint64_t incarnation, origin const& from, packet_notes& said,
                                                    reply& answer) noexcept {
     slot const at = sender_slot(from);
-    answer.source = at == no_slot ? std::nullopt : source_cache_.find(at, from.source, incarnation);
-    if (!answer.source) {
+    said.source = at == no_slot ? std::nullopt : source_cache_.find(at, from.source, incarnation);
+    if (!said.source) {
         if (at == no_slot || table_[at].incarnation() < incarnation) {
             answer.want(from.sender, at == no_slot ? 0 : table_[at].incarnation());
             return;
@@ -317,21 +318,21 @@ PEERKIT_DECL void engine_core::compare_incarnation(std::uint64_t incarnation, or
     if (table_[at].state != member_state::alive) answer.accuse_sender = true;
 }
 
-PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from, reply& answer) {
+PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from, packet_notes& said) {
     if (from.over_stream) {
         if (probe* const pending = prober_.find(m.nonce); pending != nullptr && from.sender != pending->subject_key())
             return on_ack_from_other_node(*pending, from);
     }
     // Offer the nonce to each kind of ping in turn: probe, leave, final probe, hello and address challenge.
-    answer.has_ack = true;
-    if (prober_.on_ack(*this, m.nonce, from, answer)) return;
+    said.has_ack = true;
+    if (prober_.on_ack(*this, m.nonce, from, said)) return;
     if (updates_.on_leave_ack(m.nonce, from.sender)) return;
     if (request_server_.on_ack(m.nonce, from.sender)) return;
     slot const at = sender_slot(from);
     bool const acks_hello = transport_.acks_hello(m.nonce, from.source, now());
     // A suspect's ack restarts its final probes. Only a newer record, usually in this packet, ends the suspicion.
     if (!acks_hello && at != no_slot && accusations_.acks_final_probe(*this, m, table_[at])) {
-        answer.answered = true;
+        said.answered = true;
         return suspicions_.answered(table_, at, now());
     }
     bool const direct = at != no_slot && !from.over_stream;
@@ -342,19 +343,19 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
         if (direct) prober_.on_late_ack(*this, at, m.nonce);
         return refuse(gossip_error::unexpected_ack);
     }
-    answer.answered = true;
-    if (acks_hello) answer.contact_made = true;
+    said.answered = true;
+    if (acks_hello) said.contact_made = true;
     if (direct) paths_.on_challenge_ack(*this, at, from.source);
 }
 
 /// Records the source address of a packet that needs a reply, and returns how the sender's record lists it.
-inline membership::announced_address engine_core::note_source(reply const& answer, origin const& from,
+inline membership::announced_address engine_core::note_source(packet_notes const& said, origin const& from,
                                                               slot sender) noexcept {
     if (detail::is_relayed(from.source)) return paths_.announced(*this, sender, from.source);
     membership::announced_address const listed =
-        answer.source ? membership::announced_address{announced_as::endpoint, *answer.source}
-                      : paths_.announced(*this, sender, from.source);
-    if (!answer.source && listed.as == announced_as::endpoint)
+        said.source ? membership::announced_address{announced_as::endpoint, *said.source}
+                    : paths_.announced(*this, sender, from.source);
+    if (!said.source && listed.as == announced_as::endpoint)
         source_cache_.note(sender, from.source, table_[sender].incarnation(), listed.index);
     // Every member pings eventually, so other packets can skip this work.
     if (sender != no_slot) paths_.on_announced_source(table_[sender], listed);
@@ -362,9 +363,9 @@ inline membership::announced_address engine_core::note_source(reply const& answe
     return listed;
 }
 
-PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& from) {
+PEERKIT_DECL void engine_core::send_reply(packet_notes const& said, reply const& answer, origin const& from) {
     slot const sender = sender_slot(from);
-    membership::announced_address const listed = note_source(answer, from, sender);
+    membership::announced_address const listed = note_source(said, from, sender);
     bool const proven = sender != no_slot && paths_.is_proven(*this, sender, from.source, listed);
     if (!proven && transport_.allowance() < detail::transport::overhead) return refuse(gossip_error::address_unproven);
     std::size_t const limit = proven ? limits::packet : transport_.allowance() - detail::transport::overhead;
@@ -391,24 +392,24 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
             if (try_spend(from, record_requests_)) packet.want(answer.wants[i].subject, answer.wants[i].known);
         }
         // Never challenge in reply to an ack, or two nodes could bounce packets forever.
-        if (sender != no_slot && !proven && !answer.has_ack && !answer.proof_asked)
+        if (sender != no_slot && !proven && !said.has_ack && !answer.proof_asked)
             transport_.write_challenge(*this, sender, from.source, packet);
         // An ack's sender has just received these updates with the ping, so sending them again would waste
         // transmissions.
-        if (has_pending_updates() && (!answer.has_ack || updates_.size() > storm))
+        if (has_pending_updates() && (!said.has_ack || updates_.size() > storm))
             updates_.piggyback_if_near(*this, sender, packet);
     });
 }
 
 /// The next anti-entropy step carries the acks and the address challenge too. In a separate datagram they might arrive
 /// after the partner needs them.
-PEERKIT_DECL void engine_core::reply_to_digest(reply& answer, origin const& from) {
+PEERKIT_DECL void engine_core::reply_to_digest(packet_notes& said, reply& answer, origin const& from) {
     slot const sender = sender_slot(from);
     bool const proven =
-        sender != no_slot && paths_.is_proven(*this, sender, from.source, note_source(answer, from, sender));
+        sender != no_slot && paths_.is_proven(*this, sender, from.source, note_source(said, from, sender));
     if (proven) transport_.allowance() = ~std::size_t{0};
-    digest_sync_.on_comparison(*this, answer, from, transport_.allowance());
-    if (!answer.empty()) send_reply(answer, from);
+    digest_sync_.on_comparison(*this, said, answer, from, transport_.allowance());
+    if (!answer.empty()) send_reply(said, answer, from);
 }
 
 // ---- Prefetching ---------------------------------------------------------------------------------------------------

@@ -30,18 +30,29 @@ namespace gossip::detail {
 /// What a stream is there for.
 enum class purpose : std::uint8_t { exchange, probe, serve, request, fetch, relay, tunnel };
 
+/// What an established stream carries.
+enum class stream_mode : std::uint8_t {
+    single, ///< one exchange, probe or fetch
+    shared, ///< requests of both sides, until it is idle
+    tunnel, ///< datagrams; see `tcp_fallback`
+};
+
+enum class stream_health : std::uint8_t {
+    working,
+    stalled,  ///< it has stopped carrying anything: requests and responses take another one
+    outdated, ///< it leads to an earlier session or address of the member, and ends with the next tick
+};
+
 /// One stream, dialled or accepted.
 struct stream_state {
     stream_id id{};
     purpose use = purpose::serve;
     exchange_reason reason = exchange_reason::periodic;
-    bool exchanging = false;    ///< `exchange_begin` was received
-    bool shared = false;        ///< both sides send requests on it
+    stream_mode mode = stream_mode::single;
+    stream_health health = stream_health::working;
     bool reports = false;       ///< the other side reports what it has read from a shared stream
-    bool stalled = false;       ///< it has stopped carrying anything: requests and answers take another one
-    bool outdated = false;      ///< it leads to an earlier run or address of the member, and ends with the next tick
     bool arranged = false;      ///< one side has asked the other for it: it also carries fetched broadcasts
-    bool is_tunnel = false;     ///< it carries datagrams; see `tcp_fallback`
+    bool exchanging = false;    ///< `exchange_begin` was received
     bool awaits_record = false; ///< the exchange begins once the partner's record has arrived and is accepted
     bool is_accepted = false;   ///< the handler accepted the partner's record, but the member table did not take it
     ip_endpoint where{};        ///< a way through a relay if that has joined it with the member's stream
@@ -62,11 +73,14 @@ struct stream_state {
     std::optional<gossip_error> refused{}; ///< the latest refusal of something it carried
     node_id identity{};                    ///< the partner's full id, once the handshake has authenticated it
 
+    [[nodiscard]] bool is_shared() const noexcept { return mode == stream_mode::shared; }
+    [[nodiscard]] bool is_tunnel() const noexcept { return mode == stream_mode::tunnel; }
+    [[nodiscard]] bool is_outdated() const noexcept { return health == stream_health::outdated; }
     /// New requests and answers may be written to it.
-    [[nodiscard]] bool works() const noexcept { return !stalled && !outdated; }
+    [[nodiscard]] bool works() const noexcept { return health == stream_health::working; }
     /// It stays open while it is used, or is being set up for that.
     [[nodiscard]] bool is_persistent() const noexcept {
-        return shared || is_tunnel || use == purpose::request || use == purpose::relay;
+        return mode != stream_mode::single || use == purpose::request || use == purpose::relay;
     }
     /// It was accepted, and the node at the other end has not proven yet which one it is.
     [[nodiscard]] bool unproven() const noexcept { return use == purpose::serve && !session.proven(); }
@@ -88,30 +102,38 @@ struct origin {
     /// Only the sender itself can have sent it.
     [[nodiscard]] bool proven() const noexcept { return over_stream || (row != membership::no_slot && !called); }
 };
-/// What the answer to one packet will hold.
-struct reply {
-    struct wanted {
-        short_id subject;
-        std::uint64_t known;
-    };
+/// What the messages of one packet have said so far, for its later messages and for the response. The views point into
+/// the packet.
+struct packet_notes {
     /// Members whose entries one packet compares.
     static constexpr std::size_t most_marks = 32;
-    /// What the packet says about digests; the bodies point into it.
+    /// What the packet says about digests.
     struct comparison : wire::digest_head {
         byte_view sums{}, listing{}, pull{};
         std::array<byte_view, most_marks> marks{};
         std::size_t mark_count = 0;
         bool whole = false; ///< too much differs: everything is to be exchanged
     };
-    static constexpr std::size_t most = 8;
     std::optional<comparison> compared{};
+    byte_view proof{};                    ///< of an ack that the sender passes on
+    byte_view timestamp{};                ///< of the next broadcast
+    std::optional<std::uint8_t> source{}; ///< which announced address the packet came from, if that is remembered
+    bool has_ack = false;
+    bool answered = false;     ///< it acknowledged something that this node sent
+    bool heard_out = false;    ///< and a record of the sender was checked for it
+    bool contact_made = false; ///< it acknowledged a hello
+};
+/// What the response to one packet will hold.
+struct reply {
+    struct wanted {
+        short_id subject;
+        std::uint64_t known;
+    };
+    static constexpr std::size_t most = 8;
     std::array<std::uint64_t, 4> acks;
     std::array<wanted, most> wants;
     std::array<membership::slot, most> announces;
     std::array<membership::entry_store::id, 4> entries; ///< newer than what was said
-    byte_view proof{};                    ///< of an answer that the sender passes on; points into the packet
-    byte_view timestamp{};                ///< of the next broadcast; points into the packet
-    std::optional<std::uint8_t> source{}; ///< which announced address the packet came from, if that is remembered
     std::uint64_t question = 0;
     short_id question_of{}; ///< who asks it through the sender; none: nobody
     std::uint8_t ack_count = 0;
@@ -119,12 +141,7 @@ struct reply {
     std::uint8_t announce_count = 0;
     std::uint8_t entry_count = 0;
     bool accuse_sender = false; ///< the sender is held suspect or dead: tell it, so that it can refute
-    bool has_ack = false;       ///< the packet answers something
-    bool answered = false;      ///< something of ours was answered
-    bool heard_out = false;     ///< and a record of the sender was checked for it
-    bool contact_made = false;  ///< a hello of ours was answered
-    bool proof_asked = false; ///< a datagram in answer has asked for a proof of the sender's address if that is needed
-    bool sender_was_alive = false;
+    bool proof_asked = false;  ///< a datagram in answer has asked for a proof of the sender's address if that is needed
     bool reports_seen = false; ///< the sender may have been rolled back; see engine_rollback.ipp
 
     void ack(std::uint64_t nonce) noexcept {
@@ -160,6 +177,7 @@ struct part_names {
     using purpose = detail::purpose;
     using stream_state = detail::stream_state;
     using origin = detail::origin;
+    using packet_notes = detail::packet_notes;
     using reply = detail::reply;
     static constexpr slot no_slot = membership::no_slot;
     /// More updates than this in a queue are a storm: exchanges repair them better than repetition does.

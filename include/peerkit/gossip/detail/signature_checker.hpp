@@ -36,7 +36,7 @@ public:
                                            node_id const& signer, std::string_view domain, byte_view bytes,
                                            byte_view signature);
     [[nodiscard]] PEERKIT_DECL bool verify(context node, wire::record_view const& record, origin const& from,
-                                           reply& answer);
+                                           packet_notes& said);
     /// @}
 
     /// @name Verification without a limit

@@ -34,9 +34,9 @@ PEERKIT_DECL bool signature_checker::verify(context node, origin const& from, sh
 }
 
 PEERKIT_DECL bool signature_checker::verify(context node, wire::record_view const& record, origin const& from,
-                                            reply& answer) {
+                                            packet_notes& said) {
     // A member that answers this node gets one check beyond the limit, because it may be refuting its death.
-    bool const asked = answer.answered && from.sender == record.short_id() && !std::exchange(answer.heard_out, true);
+    bool const asked = said.answered && from.sender == record.short_id() && !std::exchange(said.heard_out, true);
     return (asked || may_verify(node, from, budgets_.records())) && count_outcome(node, from, is_valid(node, record));
 }
 

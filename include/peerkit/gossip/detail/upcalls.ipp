@@ -17,7 +17,7 @@ PEERKIT_DECL bool upcalls::is_in_use(stream_id connection) const noexcept {
 }
 
 PEERKIT_DECL void upcalls::on_connection_ended(stream_state const& connection, bool has_failed) const {
-    if (connection.use == purpose::request || connection.shared)
+    if (connection.use == purpose::request || connection.is_shared())
         engine_.request_client_.on_stream_lost(engine_, connection, has_failed);
     if (connection.use == purpose::fetch) engine_.broadcasts_.on_stream_ended(connection.partner, engine_.now());
 }

@@ -54,7 +54,7 @@ public:
     [[nodiscard]] PEERKIT_DECL bool is_investigating(context node, short_id key) const noexcept;
 
     /// Handles a `heard` or `unheard` message.
-    PEERKIT_DECL void on_witness_report(context node, wire::message const& m, origin const& from, reply& answer);
+    PEERKIT_DECL void on_witness_report(context node, wire::message const& m, origin const& from, packet_notes& said);
     /// Postpones the death of a suspect that is still sending on a shared connection, whose traffic may be crowding the
     /// probes out of a slow link.
     PEERKIT_DECL static void on_shared_frame(context node, slot sender) noexcept;

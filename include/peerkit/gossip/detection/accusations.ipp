@@ -65,17 +65,17 @@ PEERKIT_DECL void accusations::ask_witnesses(context node, accusation const& pen
 }
 
 PEERKIT_DECL void accusations::on_witness_report(context node, wire::message const& m, origin const& from,
-                                                 reply& answer) {
+                                                 packet_notes& said) {
     accusation* const pending = from.over_stream ? nullptr : pending_.by_nonce(m.nonce);
     if (pending == nullptr) return node.refuse(gossip_error::unexpected_ack);
     short_id const subject = pending->subject();
     // `heard` counts only with the subject's proof, or a single witness could keep a crashed member alive.
     finding report = finding::unheard;
     if (m.type != wire::message_type::unheard)
-        report = node.transport().verify_ack_proof(node, subject, m.nonce, answer.proof) ? finding::heard
-                                                                                         : finding::unproven;
+        report =
+            node.transport().verify_ack_proof(node, subject, m.nonce, said.proof) ? finding::heard : finding::unproven;
     if (!pending->answer(from.sender, report)) return node.refuse(gossip_error::unexpected_ack);
-    answer.answered = true;
+    said.answered = true;
     // Another member cannot reach the subject either, so the failed probe no longer counts against local health.
     if (report == finding::unheard) node.policies().accusation_confirmed(subject);
     if (is_outdated(node, *pending)) {

@@ -88,7 +88,7 @@ public:
     PEERKIT_DECL static void dial_next_address(context node, probe& p);
     PEERKIT_DECL void on_dial_refused(probe& p) noexcept;
     /// Returns true if the ack completed a probe.
-    [[nodiscard]] PEERKIT_DECL bool on_ack(context node, std::uint64_t nonce, origin const& from, reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool on_ack(context node, std::uint64_t nonce, origin const& from, packet_notes& said);
     /// Handles an ack that no ping is waiting for. If its probe has failed, it teaches the RTT or the load factor.
     PEERKIT_DECL void on_late_ack(context node, slot sender, std::uint64_t nonce);
     /// Returns `no_slot` if the subject has been removed, even if another member now has its slot.

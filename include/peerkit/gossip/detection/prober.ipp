@@ -114,15 +114,15 @@ PEERKIT_DECL void prober::on_dial_refused(probe& p) noexcept {
     in_flight_.update_deadline();
 }
 
-PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const& from, reply& answer) {
+PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const& from, packet_notes& said) {
     std::size_t const i = in_flight_.find(from.sender, nonce);
     if (i == in_flight_.size()) return false;
     running_probe const done = in_flight_[i];
     short_id const key = done.probe.subject_key();
     bool const from_subject = from.sender == key;
     // Unlike in SWIM, a helper must forward the subject's proof, or it could keep a crashed member alive.
-    if (!from_subject && !node.transport().verify_ack_proof(node, key, nonce, answer.proof)) return false;
-    answer.answered = true;
+    if (!from_subject && !node.transport().verify_ack_proof(node, key, nonce, said.proof)) return false;
+    said.answered = true;
     in_flight_.remove(i);
     in_flight_.update_deadline();
     bool const direct = from_subject && !from.over_stream;
@@ -136,7 +136,7 @@ PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const
         }
         note_working_path(node, done.probe, *done.probe.address_of(nonce), from.over_stream, !from_subject);
     }
-    respond_to_requester(node, done, true, answer.proof);
+    respond_to_requester(node, done, true, said.proof);
     return true;
 }
 

@@ -53,14 +53,16 @@ public:
     PEERKIT_DECL void compare_with(context node, slot at);
     /// Starts an unscheduled round, at most once per `tunables::exchange_least`.
     PEERKIT_DECL void compare_early(context node, slot at);
-    /// Adds one anti-entropy message to `answer.compared`. The packet is processed as a whole afterwards.
-    PEERKIT_DECL static void collect(context node, wire::message const& m, origin const& from, reply& answer) noexcept;
+    /// Adds one anti-entropy message to `said.compared`. The packet is processed as a whole afterwards.
+    PEERKIT_DECL static void collect(context node, wire::message const& m, origin const& from, packet_notes& said,
+                                     reply& answer) noexcept;
     /// Responds to the collected messages over UDP, and deducts what it sends from the amplification limit
     /// `bytes_left`. The first datagram also carries the acks in `answer`.
-    PEERKIT_DECL void on_comparison(context node, reply& answer, origin const& from, std::size_t& bytes_left);
+    PEERKIT_DECL void on_comparison(context node, packet_notes& said, reply& answer, origin const& from,
+                                    std::size_t& bytes_left);
     /// Like `on_comparison`, over TCP. The whole response, if any, goes into `packet`.
-    PEERKIT_DECL void write_tcp_response(context node, reply& answer, origin const& from, bool is_initiator,
-                                         wire::packet_writer& packet);
+    PEERKIT_DECL void write_tcp_response(context node, packet_notes& said, reply& answer, origin const& from,
+                                         bool is_initiator, wire::packet_writer& packet);
     /// Writes the message that opens a round.
     PEERKIT_DECL static void write_request(const_context node, wire::packet_writer& packet) noexcept;
     /// Dials a member for a full state exchange, unless that is redundant, too soon, or the member is being avoided.
@@ -88,7 +90,7 @@ private:
     static constexpr std::uint64_t spot_check_ratio = 4;
     /// A difference of up to this many members or ranges never triggers a push-pull exchange.
     static constexpr std::size_t push_pull_threshold = 64;
-    static constexpr std::size_t max_marks = reply::most_marks;
+    static constexpr std::size_t max_marks = packet_notes::most_marks;
     /// Datagrams per response, so that a member cannot cause a burst by claiming that everything differs.
     static constexpr unsigned max_responses = 8;
 
@@ -97,6 +99,7 @@ private:
         ip_endpoint where{};
         slot peer = no_slot;
         std::size_t& bytes_left;
+        packet_notes& said;
         reply& answer;
         origin const& from;
         shared_bucket& budget;

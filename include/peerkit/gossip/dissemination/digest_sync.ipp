@@ -50,39 +50,39 @@ PEERKIT_DECL void digest_sync::write_digest(const_context node, wire::packet_wri
     packet.digest(kind, static_cast<std::uint32_t>(node.table().reachable()), node.table().digest().root(), salt);
 }
 
-PEERKIT_DECL void digest_sync::collect(context node, wire::message const& m, origin const& from,
+PEERKIT_DECL void digest_sync::collect(context node, wire::message const& m, origin const& from, packet_notes& said,
                                        reply& answer) noexcept {
     // A push-pull exchange carries no anti-entropy messages.
-    if (from.in_exchange && !answer.compared) return node.refuse(gossip_error::message_out_of_place);
+    if (from.in_exchange && !said.compared) return node.refuse(gossip_error::message_out_of_place);
     if (m.type == wire::message_type::digest) {
-        if (answer.compared) return node.refuse(gossip_error::message_out_of_place);
+        if (said.compared) return node.refuse(gossip_error::message_out_of_place);
         slot const at = node.sender_slot(from);
         if (at == no_slot) {
             answer.want(from.sender, 0);
             return node.refuse(gossip_error::unknown_subject);
         }
         if (node.table()[at].state != member_state::alive) answer.accuse_sender = true;
-        answer.compared.emplace(reply::comparison{m.digest()});
+        said.compared.emplace(packet_notes::comparison{m.digest()});
         return;
     }
     // The root digest must come first. Only marks may repeat.
-    if (!answer.compared) return node.refuse(gossip_error::message_out_of_place);
+    if (!said.compared) return node.refuse(gossip_error::message_out_of_place);
     if (m.type == wire::message_type::entry_marks) {
-        auto& compared = *answer.compared;
+        auto& compared = *said.compared;
         if (compared.mark_count == max_marks) return node.refuse(gossip_error::message_out_of_place);
         compared.marks[compared.mark_count++] = m.record;
         return;
     }
-    byte_view& body = m.type == wire::message_type::sums      ? answer.compared->sums
-                      : m.type == wire::message_type::listing ? answer.compared->listing
-                                                              : answer.compared->pull;
+    byte_view& body = m.type == wire::message_type::sums      ? said.compared->sums
+                      : m.type == wire::message_type::listing ? said.compared->listing
+                                                              : said.compared->pull;
     if (!body.empty()) return node.refuse(gossip_error::message_out_of_place);
     body = m.record;
 }
 
 /// Responds to one packet of a round. No state is kept between steps, so each packet is self-contained.
 PEERKIT_DECL void digest_sync::advance(context node, response_state& to, bool is_initiator) {
-    reply::comparison const& theirs = *to.answer.compared;
+    packet_notes::comparison const& theirs = *to.said.compared;
     origin const& from = to.from;
     if (to.peer == no_slot || !node.self().active()) return;
     bool const equal = theirs.sum == node.table().digest().root() && theirs.members == node.table().reachable();
@@ -364,7 +364,7 @@ PEERKIT_DECL bool digest_sync::catch_up(context node, std::size_t theirs, respon
 PEERKIT_DECL bool digest_sync::escalate(context node, response_state& to) {
     // We cannot dial while writing a frame, so the caller does it afterwards.
     if (to.frame != nullptr) {
-        to.answer.compared->whole = true;
+        to.said.compared->whole = true;
         return true;
     }
     bool const tcp_worked = tcp_works_;
@@ -429,19 +429,20 @@ PEERKIT_DECL void digest_sync::tick(context node) {
     (void)node.connections().dial_member(node, at, purpose::exchange, 0);
 }
 
-PEERKIT_DECL void digest_sync::on_comparison(context node, reply& answer, origin const& from, std::size_t& bytes_left) {
+PEERKIT_DECL void digest_sync::on_comparison(context node, packet_notes& said, reply& answer, origin const& from,
+                                             std::size_t& bytes_left) {
     bool const is_initiator = partners_.awaits(from.sender);
     shared_bucket& budget = is_initiator ? initiator_budget_ : responder_budget_;
-    response_state to{from.source, node.sender_slot(from), bytes_left, answer, from, budget, node.draw()};
+    response_state to{from.source, node.sender_slot(from), bytes_left, said, answer, from, budget, node.draw()};
     advance(node, to, is_initiator);
     if (partners_.awaits(from.sender)) adapt_interval(node, partners_.learnt(node.self().updates_accepted()), false);
 }
 
-PEERKIT_DECL void digest_sync::write_tcp_response(context node, reply& answer, origin const& from, bool is_initiator,
-                                                  wire::packet_writer& packet) {
+PEERKIT_DECL void digest_sync::write_tcp_response(context node, packet_notes& said, reply& answer, origin const& from,
+                                                  bool is_initiator, wire::packet_writer& packet) {
     std::size_t bytes_left = packet.remaining();
     shared_bucket& budget = is_initiator ? initiator_budget_ : responder_budget_;
-    response_state to{from.source, node.sender_slot(from), bytes_left, answer, from, budget, node.draw()};
+    response_state to{from.source, node.sender_slot(from), bytes_left, said, answer, from, budget, node.draw()};
     if (!node.try_spend(from, to.budget)) return node.refuse(gossip_error::comparison_over_budget);
     to.frame = &packet;
     advance(node, to, is_initiator);

@@ -40,7 +40,7 @@ public:
     PEERKIT_DECL void refute(context node, short_id accuser);
     /// Handles a record that bears our own short id.
     PEERKIT_DECL void on_record(context node, byte_view bytes, wire::record_key const& key, origin const& from,
-                                reply& answer);
+                                packet_notes& said, reply& answer);
     /// Handles a frame from our own short id: either ours, looped back, or possibly a clone's.
     PEERKIT_DECL void on_own_frame(context node, crypto::opened_frame const& frame, ip_endpoint const& from);
     /// Stops yielding, since a ping shows that a member expects our identity at this address. Pings in the first ten

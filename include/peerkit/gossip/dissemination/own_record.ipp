@@ -16,7 +16,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
 PEERKIT_DECL void own_record::on_record(context node, byte_view bytes, wire::record_key const& key, origin const& from,
-                                        reply& answer) {
+                                        packet_notes& said, reply& answer) {
     if (key.incarnation < node.self().incarnation()) {
         answer.announce(node.self().own_slot());
         return node.refuse(gossip_error::stale);
@@ -33,7 +33,7 @@ PEERKIT_DECL void own_record::on_record(context node, byte_view bytes, wire::rec
     // The sender has our registry record, which lacks the session key. That is no conflict: send it the full one.
     if (key.incarnation == node.self().incarnation() && record->run_key().empty())
         return answer.announce(node.self().own_slot());
-    if (!node.signatures().verify(node, *record, from, answer)) return;
+    if (!node.signatures().verify(node, *record, from, said)) return;
     if (record->revoked()) return node.retire(*record);
     // Never yield to a clone that is dead or has left.
     if (from.as_dead || record->left()) dead_clone_incarnation_ = key.incarnation;

@@ -57,7 +57,7 @@ public:
     /// @par Errors those of `engine_core::broadcast`
     [[nodiscard]] PEERKIT_DECL result<std::uint64_t> send(context node, std::string_view topic, byte_view payload);
 
-    PEERKIT_DECL void on_broadcast(context node, byte_view body, origin const& from, reply& answer);
+    PEERKIT_DECL void on_broadcast(context node, byte_view body, origin const& from, packet_notes& said, reply& answer);
     PEERKIT_DECL void on_offer(context node, byte_view body, origin const& from, reply& answer);
     PEERKIT_DECL void on_tally(context node, byte_view body, origin const& from);
     /// Sends the requested broadcasts that are still stored: on `conn`, or in a few datagrams if that is null.

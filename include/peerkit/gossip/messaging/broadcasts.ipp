@@ -172,9 +172,10 @@ PEERKIT_DECL bool broadcasts::write_broadcast(const_context node, slot to, messa
 // ---- Receiving ------------------------------------------------------------------------------------------------------
 
 /// The checks run in order of cost, so that duplicates and floods never reach signature verification.
-PEERKIT_DECL void broadcasts::on_broadcast(context node, byte_view body, origin const& from, reply& answer) {
+PEERKIT_DECL void broadcasts::on_broadcast(context node, byte_view body, origin const& from, packet_notes& said,
+                                           reply& answer) {
     time_point const now = node.now();
-    auto const stamp = timestamp::parse(std::exchange(answer.timestamp, {}));
+    auto const stamp = timestamp::parse(std::exchange(said.timestamp, {}));
     auto const broadcast = wire::broadcast_view::parse(body.subspan(wire::hop_size));
     if (!broadcast) return node.refuse_malformed();
     // A session is numbered by its first incarnation, so a lower one means the forwarder addressed an earlier session.

@@ -476,7 +476,7 @@ PEERKIT_DECL void request_client::on_connection(context node, short_id key) {
     pending_.for_each_to(key, [&](pending_request& req) {
         stream_state const* const current = node.connections().find(req.stream);
         // A small request that was retransmitted may have a large response, lost with an earlier connection.
-        if (!(req.by_stream || req.repeated) || req.unconfirmed || (current != nullptr && current->shared)) return;
+        if (!(req.by_stream || req.repeated) || req.unconfirmed || (current != nullptr && current->is_shared())) return;
         pending_.take_off_stream(*route, req);
         make_ready(node, *route, req);
     });
@@ -504,7 +504,7 @@ PEERKIT_DECL void request_client::on_stream_lost(context node, stream_state cons
         pending_.take_off_stream(*route, req);
         req.by_stream = true;
         // After a failed dial, leave the next one to the retransmission timer, unless waiting cannot help.
-        if (was_open || udp_refused || conn.outdated) make_ready(node, *route, req);
+        if (was_open || udp_refused || conn.is_outdated()) make_ready(node, *route, req);
     });
 }
 

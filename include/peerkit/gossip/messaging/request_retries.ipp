@@ -38,7 +38,7 @@ PEERKIT_DECL void request_client::extend_deadline(context node, pending_request&
     time_point const last = std::max(route.last_bulk_received, req.is_read ? time_point::min() : route.last_progress);
     req.deadline = std::max(req.deadline, last + req.timeout);
     stream_state const* const conn = node.connections().find(req.stream);
-    bool const is_written = conn != nullptr && conn->shared && !req.ready && !req.queued &&
+    bool const is_written = conn != nullptr && conn->is_shared() && !req.ready && !req.queued &&
                             !conn->flow.scheduler().holds(lane::bulk_requests, req.number);
     if (is_written && req.stream_end == 0) req.stream_end = conn->flow.written();
     req.is_read = req.running || (is_written && conn->flow.acked() >= req.stream_end);
@@ -105,7 +105,8 @@ PEERKIT_DECL void request_client::probe_connection(context node, request_route& 
     stream_state* const shared = node.connections().shared_with(route.key);
     if (shared == nullptr || !shared->flow.paced() || (req.stream == stream_id{} && !req.running)) return;
     stream_state* const conn = req.stream == stream_id{} ? shared : node.connections().find(req.stream);
-    if (conn == nullptr || !conn->shared) return pending_.take_off_stream(route, req); // no need to wait for that dial
+    if (conn == nullptr || !conn->is_shared())
+        return pending_.take_off_stream(route, req); // no need to wait for that dial
     if (req.queued) return schedule_send(node, route.key);
     // Any frame elicits a progress report, whose absence reveals the stall.
     if (conn->flow.in_flight() == 0)
@@ -131,7 +132,8 @@ PEERKIT_DECL void request_client::unblock_window(context node, request_route& ro
     for (std::uint64_t const end = route.next; route.places.low() + window < end;) {
         pending_request& oldest = *pending_.find(route, route.places.low());
         stream_state const* const conn = node.connections().find(oldest.stream);
-        bool const may_get_through = oldest.tries < pending_request::datagrams || (conn != nullptr && conn->shared);
+        bool const may_get_through =
+            oldest.tries < pending_request::datagrams || (conn != nullptr && conn->is_shared());
         if (oldest.surely_unhandled())
             pending_.renumber(route, oldest);
         else if (!may_get_through && route.responses - oldest.responses_before >= window / 2)

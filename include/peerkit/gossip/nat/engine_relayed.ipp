@@ -52,7 +52,7 @@ PEERKIT_DECL void engine_core::on_relay_handshake(stream_state& s) {
 }
 
 PEERKIT_DECL void engine_core::on_tunnelled(stream_state& s, byte_view datagram) {
-    if (!s.is_tunnel && !tcp_fallback_.accept(*this, s)) {
+    if (!s.is_tunnel() && !tcp_fallback_.accept(*this, s)) {
         refuse(gossip_error::not_relayed);
         return connections_.drop(*this, s.id, std::nullopt, true);
     }

@@ -28,7 +28,8 @@ namespace gossip::detail {
 class own_addresses : component<events, lifecycle, own_relays, path_selector, policy_calls, upcalls> {
 public:
     /// Handles an `observed` message. `answer` tells which pings and acks preceded it in the packet.
-    PEERKIT_DECL void on_observed(context node, wire::message const& report, origin const& from, reply const& answer);
+    PEERKIT_DECL void on_observed(context node, wire::message const& report, origin const& from,
+                                  packet_notes const& said, reply const& answer);
     PEERKIT_DECL void expire(context node);
     /// Discards the reports of a member that is no longer admitted.
     void forget(short_id by) noexcept { reports_.forget(by); }

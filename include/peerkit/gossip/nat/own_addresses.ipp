@@ -16,11 +16,11 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
 PEERKIT_DECL void own_addresses::on_observed(context node, wire::message const& report, origin const& from,
-                                             reply const& answer) {
+                                             packet_notes const& said, reply const& answer) {
     // After a ping, the message means "I reach you only at this address".
     if (!from.over_stream && answer.ack_count != 0) return on_unreachable(node, report.where(), from);
     // Otherwise it must follow the ack for one of this node's pings, so that a member cannot volunteer reports.
-    if (from.over_stream || !answer.answered) return node.refuse(gossip_error::message_out_of_place);
+    if (from.over_stream || !said.answered) return node.refuse(gossip_error::message_out_of_place);
     if (!node.is_live(node.sender_slot(from))) return node.refuse(gossip_error::unknown_subject);
     ip_endpoint const where = report.where();
     if (!where || !observed_addresses::plausible(where.address, from.source.address))

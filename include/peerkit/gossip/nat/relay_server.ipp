@@ -59,7 +59,7 @@ PEERKIT_DECL relay_server::relay_leg* relay_server::find(stream_id id) noexcept 
 PEERKIT_DECL void relay_server::splice(context node, stream_state const& connection, short_id target) {
     stream_id const id = connection.id;
     short_id const sender = connection.partner;
-    bool const is_allowed = enabled_ && connection.use == purpose::serve && !connection.shared &&
+    bool const is_allowed = enabled_ && connection.use == purpose::serve && !connection.is_shared() &&
                             !is_relayed(connection.where) && target != sender &&
                             node.is_live(node.table().find(sender)) && node.is_live(node.table().find(target));
     // An earlier leg that still waits for the same target has been abandoned by its sender.

@@ -36,7 +36,7 @@ TEST_CASE("lookups and the next deadline agree with a scan while hundreds of con
             stream_state const* newest = nullptr;
             time_point earliest = never;
             for (stream_state const& open : table.all()) {
-                if (open.shared && open.partner == partner && (newest == nullptr || open.id > newest->id))
+                if (open.is_shared() && open.partner == partner && (newest == nullptr || open.id > newest->id))
                     newest = &open;
                 earliest = std::min(earliest, open.deadline);
             }

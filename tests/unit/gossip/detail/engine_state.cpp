@@ -7,10 +7,8 @@
 using namespace peerkit;
 using gossip::detail::reply;
 
-TEST_CASE("an answer without anything to say is empty, whatever else is known of the packet") {
+TEST_CASE("an answer without anything to say is empty") {
     reply answer;
-    CHECK(answer.empty());
-    answer.answered = answer.contact_made = answer.sender_was_alive = true;
     CHECK(answer.empty());
     answer.accuse_sender = true;
     CHECK_FALSE(answer.empty());

@@ -71,8 +71,8 @@ TEST_CASE("an ack over UDP gives an RTT sample, and one over TCP does not") {
         s.sleep(3ms);
         s.use([&](auto& node) {
             gossip::detail::origin const from{.sender = s.subject->key(), .over_stream = over_stream};
-            gossip::detail::reply answer;
-            CHECK(node.prober().on_ack(node, nonce, from, answer));
+            gossip::detail::packet_notes said;
+            CHECK(node.prober().on_ack(node, nonce, from, said));
         });
         CHECK(s->find(s.subject->id())->round_trip().has_value() != over_stream);
     }
