@@ -34,7 +34,7 @@ PROGRAMS = CORE, GOSSIP, DATA, REGISTRY = [f"tests/peerkit_unit_{name}" for name
 # The programs that may notice a bug in each layer, the most likely one first.
 NEAR = {
     "wire": (CORE, DATA),
-    "gossip": (GOSSIP, CORE),
+    "gossip": (GOSSIP,),
     "node": (GOSSIP,),
     "data": (DATA, CORE),
     "registry": (REGISTRY,),

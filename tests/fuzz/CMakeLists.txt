@@ -20,7 +20,7 @@ foreach(source IN LISTS sources)
     list(APPEND names ${name})
     string(APPEND table "FUZZ_TARGET(${name}, ${entry}_fuzz_${name}_cpp)\n")
     # Parsers of the net component are compiled with their target: its library would bring Asio along.
-    file(STRINGS "${source}" of_net REGEX "^#include <peerkit/net/")
+    file(STRINGS "${source}" of_net REGEX "^#include <peerkit/(net|http|http_api|io|[a-z_/]*/io)/")
     if(of_net)
         list(APPEND header_only_sources "${source}")
     else()

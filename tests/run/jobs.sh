@@ -6,6 +6,10 @@ group_required() { # the six jobs that every change must pass, as .ci/run does
     echo quick programs released sanitizers threads style
 }
 
+group_shortcuts() { # parts of the job quick
+    echo core
+}
+
 group_interop() { # real Tailscale, Kubernetes, Consul, proxies, earlier releases and generated API clients
     echo servers consul openapi
 }
@@ -34,6 +38,13 @@ job_quick() { # unit tests of every layer, real nodes on loopback, and the simul
     install_basics
     configure test-gcc
     test_while_building unit determinism simulations
+}
+
+job_core() { # the unit tests of discovery and gossip, without Asio or any optional product
+    install_basics
+    configure test-gcc
+    build peerkit_unit_gossip peerkit_unit_discovery
+    run_tests peerkit_unit_gossip peerkit_unit_discovery
 }
 
 job_programs() { # the programs and examples as real processes, the manual's commands, and compiler messages
