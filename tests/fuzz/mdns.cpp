@@ -65,7 +65,7 @@ struct world {
     auto sender() {
         return [this](discovery::mdns_destination const& to, byte_view bytes) {
             ++sent;
-            require(to.interface == 1 || to.interface == 2);
+            require(to.nic == 1 || to.nic == 2);
             require(bytes.size() <= discovery::mdns_send_limit);
             require(wire::dns_message_view::parse(bytes).has_value());
             last.assign(bytes.begin(), bytes.end());
@@ -158,7 +158,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     w.link_up(1);
     for (int steps = 0; from.more() && steps < 32; ++steps) {
         std::uint8_t const what = from.octet();
-        discovery::mdns_origin origin{.interface = 1U + what / 128U % 2U,
+        discovery::mdns_origin origin{.nic = 1U + what / 128U % 2U,
                                       .from = {ip_address::v4(10, 0, 0, 7), discovery::mdns_port},
                                       .on_link = true,
                                       .hop_limit = 255};

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import tree
 
-# Released programs pass it the `stat` of POSIX. It is below sys, which uses it.
+# It takes the `stat` of POSIX. It is below sys, which uses it.
 EXEMPT = {"peerkit/core/detail/file_access.hpp", "peerkit/core/detail/file_access.ipp"}
 LIBRARIES = r"peerkit/|asio/|openssl/|sodium|simdjson\.h|ares\.h|lz4\.h|sqlite3\.h|yaml\.h"
 

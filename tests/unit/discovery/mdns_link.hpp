@@ -42,10 +42,8 @@ inline constexpr std::uint32_t interface_index = 7;
 inline wire::dns_name name(std::string_view text) { return wire::dns_name::parse(text).value(); }
 inline ip_address address_of(std::size_t host) { return ip_address::v4(10, 0, 0, static_cast<std::uint8_t>(host + 1)); }
 inline mdns_origin origin_of(std::size_t host) {
-    return {.interface = interface_index,
-            .from = {address_of(host), discovery::mdns_port},
-            .on_link = true,
-            .hop_limit = 255};
+    return {
+        .nic = interface_index, .from = {address_of(host), discovery::mdns_port}, .on_link = true, .hop_limit = 255};
 }
 
 /// One packet on the link.
@@ -104,7 +102,7 @@ public:
     void inject(std::size_t host, byte_view data) { transmit(host, {interface_index, {}}, data); }
     auto sender(std::size_t host) {
         return [this, host](mdns_destination const& to, byte_view data) {
-            CHECK(to.interface == interface_index);
+            CHECK(to.nic == interface_index);
             CHECK(data.size() <= discovery::mdns_send_limit);
             transmit(host, to, data);
         };

@@ -67,7 +67,7 @@ private:
 ///
 /// The side that dials writes first; then the two take turns. After an error the handshake is over.
 ///
-/// @code
+/// @code{.unparsed}
 /// noise_handshake dialer{noise_handshake::side::dials, prologue, shared, own, std::move(once)};
 /// std::size_t const size = dialer.write({}, room);     // send these
 /// auto const payload = dialer.read(answer);            // what the acceptor wrote

@@ -23,7 +23,7 @@ struct siphash_key {
 /// SipHash-2-4 of Aumasson and Bernstein ("SipHash: a fast short-input PRF", 2012), fed piece by piece. Who does not
 /// know the key can neither foresee a value nor make two inputs collide. A value; allocates nothing.
 ///
-/// @code
+/// @code{.unparsed}
 /// crypto::siphash hash{key};
 /// hash.part(as_bytes(name));
 /// hash.number(port);

@@ -80,7 +80,7 @@ struct host_lookup_options {
 /// `add_candidates` and `finish`.
 ///
 /// @par Example
-/// @code
+/// @code{.unparsed}
 /// discovery::host_lookups names{{.strategy = "office"}};
 /// names.assign({{.name = "db1.example.org."}, {.name = "db2.example.org."}});
 /// auto next = discovery::step::wait();

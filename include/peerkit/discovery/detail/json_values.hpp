@@ -29,7 +29,7 @@ enum class json_reading : std::uint8_t { got, absent, wrong, broken };
 // What runs for every field or text is inlined by force, as simdjson does with its own: it is a tenth of the time.
 
 /// Compares a raw key with a literal that ends in the closing quote; reads no further than the padding.
-/// @code
+/// @code{.unparsed}
 /// if (json_key_is(field.key().raw(), "Version\"")) ...
 /// @endcode
 template <std::size_t Size>

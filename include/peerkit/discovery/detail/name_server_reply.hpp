@@ -130,7 +130,7 @@ inline void tidy(resolved& into) {
 ///
 /// Gives true if the question is answered. False: the reply ends with an alias of which it says no more; ask again for
 /// what `asked.name` is now. Time: at most `dns_alias_limit` passes over the reply.
-/// @code
+/// @code{.unparsed}
 /// dns_asking asked{.name = name, .type = wire::dns_type::aaaa};
 /// auto const done = read_dns_reply(bytes, asked, into);
 /// @endcode

@@ -96,7 +96,7 @@ PEERKIT_DECL mdns_socket::outcome mdns_socket::receive(byte_span into, std::size
     size = got.size;
     origin = {};
     origin.from = got.from;
-    origin.nic() = got.nic;
+    origin.nic = got.nic;
     origin.multicast = got.to_group;
     if (got.hop_limit) origin.hop_limit = *got.hop_limit;
     if (got.cut_off || !got.from) return outcome::useless;

@@ -96,7 +96,7 @@ public:
     /// Reads a packet that has arrived. Calls `send(destination, bytes)` for each packet to send.
     template <MdnsSend Send>
     void receive(byte_view packet, mdns_origin const& origin, time_point now, Send&& send) {
-        if (!contains(interfaces_, origin.nic())) return;
+        if (!contains(interfaces_, origin.nic)) return;
         auto const message = wire::dns_message_view::parse(packet);
         if (!message) {
             ++counted_.malformed;

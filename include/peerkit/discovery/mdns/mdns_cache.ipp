@@ -127,7 +127,7 @@ PEERKIT_DECL void mdns_cache::take_pointer(wire::dns_record const& r, mdns_origi
     std::string_view label;
     auto const target = r.target();
     if (!target || !(r.name == service_) || !target->is_child_of(service_, label)) return;
-    key const k = key_of(origin.nic(), label);
+    key const k = key_of(origin.nic, label);
     auto at = found_.find(k);
     if (at == found_.end()) {
         if (r.time_to_live == 0) return;
@@ -152,7 +152,7 @@ PEERKIT_DECL bool mdns_cache::evict_incomplete() {
 }
 
 PEERKIT_DECL void mdns_cache::take_service(wire::dns_record const& r, mdns_origin const& origin, time_point now) {
-    entry* const one = find(r.name, origin.nic());
+    entry* const one = find(r.name, origin.nic);
     auto const is = r.service();
     if (one == nullptr || !is) return;
     bool const same = one->service.lives(now) && one->port == is->port && one->host == is->target;
@@ -169,7 +169,7 @@ PEERKIT_DECL void mdns_cache::take_service(wire::dns_record const& r, mdns_origi
 }
 
 PEERKIT_DECL void mdns_cache::take_text(wire::dns_record const& r, mdns_origin const& origin, time_point now) {
-    entry* const one = find(r.name, origin.nic());
+    entry* const one = find(r.name, origin.nic);
     if (one == nullptr) return;
     if (r.data().size() > limits_.max_text) {
         ++counted_.refused;
@@ -189,8 +189,7 @@ PEERKIT_DECL void mdns_cache::take_address(wire::dns_record const& r, mdns_origi
     ip_address const address = r.address();
     if (!address || address.is_unspecified() || address.is_multicast()) return;
     if (address.is_loopback() && !origin.loopback) return;
-    for (auto at = found_.lower_bound({origin.nic(), {}}); at != found_.end() && at->first.first == origin.nic();
-         ++at) {
+    for (auto at = found_.lower_bound({origin.nic, {}}); at != found_.end() && at->first.first == origin.nic; ++at) {
         entry& one = at->second;
         if (one.port == 0 || !(r.name == one.host)) continue;
         if (r.flushes_cache() && r.time_to_live != 0) {

@@ -48,21 +48,14 @@ struct mdns_interface {
     [[nodiscard]] friend bool operator==(mdns_interface const&, mdns_interface const&) = default;
 };
 
-// `interface` is a macro in some headers of Windows.
-#pragma push_macro("interface")
-#undef interface
 /// Where a received packet comes from.
 struct mdns_origin {
-    std::uint32_t interface = 0; ///< index of the interface that received it
+    std::uint32_t nic = 0; ///< index of the interface that received it
     ip_endpoint from{};
     bool on_link = false;  ///< the source address belongs to a network of that interface
     bool multicast = true; ///< sent to the group; false: sent to this host only
     int hop_limit = -1;    ///< as received; -1: unknown
     bool loopback = false; ///< received on the loopback interface
-
-    /// Returns `interface`, also where that word is a macro.
-    [[nodiscard]] constexpr std::uint32_t& nic() noexcept { return interface; }
-    [[nodiscard]] constexpr std::uint32_t nic() const noexcept { return interface; } ///< The same.
 };
 
 /// Returns true if questions from there are answered: the sender is on the local network.
@@ -77,14 +70,11 @@ struct mdns_origin {
 
 /// Where to send a packet.
 struct mdns_destination {
-    std::uint32_t interface = 0; ///< index of the interface to send on
-    ip_endpoint to{};            ///< not set: to the group, in each address family of the interface
+    std::uint32_t nic = 0; ///< index of the interface to send on
+    ip_endpoint to{};      ///< not set: to the group, in each address family of the interface
 
-    /// Returns `interface`, also where that word is a macro.
-    [[nodiscard]] constexpr std::uint32_t nic() const noexcept { return interface; }
     [[nodiscard]] friend constexpr bool operator==(mdns_destination const&, mdns_destination const&) = default;
 };
-#pragma pop_macro("interface")
 
 /// A function that sends packets: `send(destination, bytes)`. The bytes are valid only during the call.
 template <typename T>

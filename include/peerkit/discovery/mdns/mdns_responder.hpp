@@ -122,7 +122,7 @@ public:
     /// at a later `tick`.
     template <MdnsSend Send>
     void receive(byte_view packet, mdns_origin const& origin, time_point now, Send&& send) {
-        link* const on = find(origin.nic());
+        link* const on = find(origin.nic);
         if (on == nullptr) return;
         auto const message = wire::dns_message_view::parse(packet);
         if (!message) {

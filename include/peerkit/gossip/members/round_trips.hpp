@@ -24,7 +24,7 @@ namespace membership {
 /// that differs, so that rounding does not hold it back. Samples must be unambiguous (Karn): the answer belongs to one
 /// ping only.
 ///
-/// @code
+/// @code{.unparsed}
 /// trips.note(at, now - sent);
 /// if (auto const known = trips.estimate(at)) retry_after = known->timeout();
 /// @endcode

@@ -39,7 +39,7 @@ struct tls_trust {
 struct tls_stream; ///< of Asio, where https is compiled
 
 /// One connection to one server, for one exchange at a time. Its layout does not depend on whether https is compiled.
-/// @code
+/// @code{.unparsed}
 /// auto const connection = std::make_shared<http_client_connection>(executor);
 /// auto const opened = co_await connection->open(stop, names, origin, {}, until, trust);
 /// auto const ended = co_await connection->exchange(text, parser);

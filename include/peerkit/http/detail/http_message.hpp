@@ -46,7 +46,7 @@ using http_request = http_message;
 /// the same outcome however it is cut. A target may be an absolute URL, whose host then replaces the Host header.
 ///
 /// Uses no exceptions. Not thread safe.
-/// @code
+/// @code{.unparsed}
 /// http_parser parser = http_parser::of_requests({});
 /// auto const used = parser.feed(received);           // stops behind the end of a request
 /// if (!used) answer(http_parser::status_of(used.error()));

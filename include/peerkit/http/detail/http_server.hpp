@@ -124,7 +124,7 @@ using http_handler = std::function<void(http_request, ip_endpoint const&, http_r
 /// No TLS: put a proxy in front of it, or keep it on a private network.
 ///
 /// Everything happens on `executor`, which must run handlers one at a time. Ends with the object, at once.
-/// @code
+/// @code{.unparsed}
 /// auto server = net::http_server::listen(executor, {.port = 8000});
 /// server->serve([](net::http_request request, ip_endpoint const&, net::http_responder answer) {
 ///     answer({200, "text/plain", {}, "you asked for " + request.target + "\n"});

@@ -49,7 +49,7 @@ struct stream_bounds {
 /// sends is read and dropped until it closes, because closing a socket with unread data would destroy data on its way.
 /// Where nothing was sent but an introduction there is none worth waiting for, and the other side is as a rule unknown.
 ///
-/// @code
+/// @code{.unparsed}
 /// auto stream = std::make_shared<framed_stream>(std::move(socket), stop, counted, stream_bounds{});
 /// auto const why = co_await stream->run([&](byte_span frame) { handle(frame); });
 /// @endcode

@@ -61,7 +61,7 @@ PEERKIT_DECL asio::awaitable<bool> interfaces_changed(asio::any_io_executor exec
 /// Ends when `stop` is stopped. Several changes in a row count as one, because an interface that comes up gets one
 /// address after another. An address that is back at the end of them does not count as changed.
 ///
-/// @code
+/// @code{.unparsed}
 /// co_spawn(executor, net::watch_interfaces(executor, stop, {}, [&](auto const& now) {
 ///     if (now) move_to(net::choose_addresses(*now), net::own_subnets(*now)); // engine::update and set_subnets
 /// }), asio::detached);

@@ -39,7 +39,7 @@ namespace registry {
 ///
 /// The rows refer to buffers of the reader: use one object for one document at a time. Not thread-safe.
 ///
-/// @code
+/// @code{.unparsed}
 /// registry::answer_reader reader;
 /// registry::answer said;
 /// if (auto done = reader.read(body, said); !done) return fail(done.error());

@@ -18,7 +18,7 @@ namespace registry {
 
 /// Reads one JSON document at a time, field by field. Use one object, because it keeps its buffers. Not thread-safe.
 ///
-/// @code
+/// @code{.unparsed}
 /// bool const sound = reply.read_object(body, [&](std::string_view key, json_reply::value& v) {
 ///     return key != "ID" || json_reply::read(v, id);
 /// });

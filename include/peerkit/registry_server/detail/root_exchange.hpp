@@ -28,7 +28,7 @@ class answer_reader;
 /// Makes HTTP requests of a replica's requests, and reads the answers. Keeps the reader's buffers: use one object. Not
 /// thread safe.
 ///
-/// @code
+/// @code{.unparsed}
 /// registry::root_exchange root{options};
 /// discovery::http_request request = root.encode(wanted);   // `url` is for the caller to fill in
 /// ...

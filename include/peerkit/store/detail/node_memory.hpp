@@ -54,7 +54,7 @@ struct node_memory {
 /// same cluster. Revocations hold for the whole network, and are always used.
 /// @par Errors
 /// `not_ours` if the state belongs to another network, so that it is not overwritten by mistake
-/// @code
+/// @code{.unparsed}
 /// auto memory = store::recall(*loaded, id, network, &crypto::verify_record<crypto::ed25519_identity>);
 /// @endcode
 [[nodiscard]] PEERKIT_DECL result<node_memory> recall(loaded_state found, node_id const& self,

@@ -59,7 +59,7 @@ TEST_CASE("sockets of one port on one interface all hear the group, with interfa
     for (mdns_socket const* s : {&*one, &*two}) {
         discovery::mdns_origin origin;
         CHECK(next(*s, origin) == "hello");
-        CHECK(origin.interface == lo());
+        CHECK(origin.nic == lo());
         CHECK(origin.from.address.is_loopback());
         CHECK(origin.from.port == port);
         CHECK(origin.multicast);
@@ -82,7 +82,7 @@ TEST_CASE("what is sent to one address arrives as such, and what is too large is
     discovery::mdns_origin origin;
     CHECK(next(*one, origin) == "to you");
     CHECK_FALSE(origin.multicast);
-    CHECK(origin.interface == lo());
+    CHECK(origin.nic == lo());
     REQUIRE(one->send(self, as_bytes("larger than ten")));
     std::array<std::byte, 10> room{};
     std::size_t size = 0;

@@ -344,7 +344,7 @@ TEST_CASE("one instance on two links is one, with the addresses of both") {
     a.one.set_interfaces(interfaces, a.net.now);
     a.hear(saying({.addresses = {address_of(3)}}));
     mdns_origin other = origin_of(5);
-    other.interface = 8;
+    other.nic = 8;
     auto ignore = [](mdns_destination const&, byte_view) {};
     a.one.receive(saying({.label = "A", .addresses = {address_of(4)}, .life = 60}), other, a.net.now, ignore);
     CHECK(a.one.size() == 2);
@@ -379,7 +379,7 @@ TEST_CASE("answers from beyond the link or from elsewhere than a responder are n
     o.hop_limit = 255;
     a.hear(saying({}), o);
     CHECK(a.found().size() == 1);
-    o.interface = 99;
+    o.nic = 99;
     a.hear(saying({.label = "b"}), o);
     CHECK(a.one.size() == 1);
 }

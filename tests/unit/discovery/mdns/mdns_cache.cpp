@@ -28,7 +28,7 @@ struct fixture {
     void hear(std::function<void(wire::dns_writer&)> const& records, std::uint32_t interface = interface_index) {
         bytes const packet = response(records);
         mdns_origin origin = origin_of(5);
-        origin.interface = interface;
+        origin.nic = interface;
         cache.take(wire::dns_message_view::parse(packet).value(), origin, now, now + 50ms);
     }
     /// A whole instance, with all lives the same.

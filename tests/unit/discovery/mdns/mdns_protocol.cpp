@@ -16,16 +16,16 @@ TEST_CASE("the groups are those of RFC 6762") {
 }
 
 TEST_CASE("only neighbours are answered") {
-    mdns_origin origin{.interface = 1, .from = {ip_address::v4(10, 0, 0, 1), 40000}, .on_link = true};
+    mdns_origin origin{.nic = 1, .from = {ip_address::v4(10, 0, 0, 1), 40000}, .on_link = true};
     CHECK(may_be_answered(origin));
     origin.on_link = false;
     CHECK_FALSE(may_be_answered(origin));
-    origin = {.interface = 1, .on_link = true};
+    origin = {.nic = 1, .on_link = true};
     CHECK_FALSE(may_be_answered(origin)); // from nowhere
 }
 
 TEST_CASE("only what a responder on the link has sent is believed") {
-    mdns_origin const good{.interface = 1, .from = {ip_address::v4(10, 0, 0, 1), 5353}, .on_link = true};
+    mdns_origin const good{.nic = 1, .from = {ip_address::v4(10, 0, 0, 1), 5353}, .on_link = true};
     CHECK(may_be_believed(good, 5353));
     CHECK_FALSE(may_be_believed(good, 5354));
     mdns_origin o = good;

@@ -256,7 +256,7 @@ TEST_CASE("questions about others, of other classes, and broken packets are pass
     s.ask(update);
     s.ask({std::byte{1}, std::byte{2}});
     mdns_origin elsewhere = origin_of(5);
-    elsewhere.interface = 99;
+    elsewhere.nic = 99;
     s.ask(query({{service}}), elsewhere);
     s.net.run_for(5s);
     CHECK(s.net.log.empty());
