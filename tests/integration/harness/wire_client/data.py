@@ -9,6 +9,7 @@ from .codec import Reader, Type, clock, message, text, u8, u64, varint
 from .hashes import MASK, mix, siphash, word_hash
 
 BATCH, OPEN_COMPARISON, COMPARE_RANGES, READ_KEY, WRITE_KEY, LIST_KEYS, TAKE_CHANGES, WAKE = 1, 3, 4, 6, 7, 11, 12, 13
+PING = 16
 OWNERS_CHANGING, OTHER_RUN, MALFORMED, BUSY, BATCH_MISSING, WRITE_IS_LATE = 14, 17, 18, 19, 20, 21
 SUCCESS = u8(0)
 
@@ -86,6 +87,8 @@ class Group:
     def _on_request(self, payload: bytes) -> bytes:
         reader = Reader(payload)
         kind, token = reader.uint(1), reader.uint(8)
+        if (kind, token) == (PING, 0):  # this client stores no map
+            return SUCCESS
         if token != self.token:
             return u8(OTHER_RUN) + varint(0)
         if kind == WAKE:
