@@ -78,9 +78,9 @@ public:
         // The checker reports the calls that never end.
         static_cast<void>(cluster_.run_until([this] { return !workload_.is_waiting(); }, 3min, 250ms));
     }
-    /// Lets the operator deal with a loss, if any node reports one.
+    /// Lets the operator deal with a loss, if any node reports one, and the map recover from that.
     void wait_for_operator() {
-        if (lacking_since_ == never) return;
+        if (lacking_since_ == never && cluster_.elapsed() >= loss_repaired_at_) return;
         static_cast<void>(cluster_.run_until([this] { return lacking_since_ == never; }, 5min, 250ms));
         cluster_.run_for(run_.settings.repair_time + 1s);
     }
@@ -178,6 +178,7 @@ private:
         instant const noticed = std::exchange(lacking_since_, now) - operator_period;
         run_.faults.push_back({fault_kind::loss, {noticed, workload_.timestamp()}, cluster_.name_of(reporter->first)});
         stuck_since_ = never;
+        loss_repaired_at_ = now + run_.settings.repair_time;
         workload_.client_of(reporter->second).accept_loss();
     }
 
@@ -232,6 +233,7 @@ private:
     std::map<sim::node_index, duration> clock_offsets_;
     std::vector<std::size_t> awaiting_seed_; ///< indexes into `history::faults`
     instant next_poll_{};
+    instant loss_repaired_at_{};    ///< when watchers must have caught up with the latest accepted loss
     instant lacking_since_ = never; ///< some node has lacked replicas since then
     instant stuck_since_ = never;   ///< the same, while all nodes saw each other
     bool is_loading_ = false, is_over_ = false;
