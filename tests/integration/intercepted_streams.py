@@ -3,12 +3,12 @@
 # Checks that a relay or an eavesdropper cannot tamper with or replay the streams of a real node.
 """Needs PEERKIT_EXAMPLES_DIR, the directory that contains peerkit-node."""
 import contextlib
-import os
+import itertools
 import socket
 
 from harness.wire_case import WireCase, eventually
-from harness.wire_client.client import HOST
-from harness.wire_client.codec import Reader, Type, message, messages, short, u8, u32
+from harness.wire_client.client import HOST, NUMBERED
+from harness.wire_client.codec import Reader, Type, message, messages, short, u8, u32, u64
 from harness.wire_client.stream import Stream
 from node_program import PATIENCE
 from replaced_nodes import main
@@ -34,18 +34,18 @@ class Case(WireCase):
         super().setUp()
         self.node = self.network.node("node")
         self.client, self.path = self.member(self.node)
+        self.request_ids = map(u64, itertools.count())
 
     def connect(self):
         return self.network.enter_context(socket.create_connection((HOST, self.node.listen), PATIENCE))
 
     def request(self, request_id):
-        flags, timeout_ms = u8(0), u32(60_000)
-        body = request_id + flags + timeout_ms + short(b"echo") + b"x"
+        body = request_id + NUMBERED + u32(60_000) + short(b"echo") + b"x"
         return self.client.addressed(Type.REQUEST, self.node.short_id, body)
 
     def is_served(self, stream, requests=1):
         """True once the node responds to any of the new requests, and false once it closes the stream."""
-        request_ids = [os.urandom(8) for _ in range(requests)]
+        request_ids = [next(self.request_ids) for _ in range(requests)]
         try:
             for request_id in request_ids:
                 stream.send(self.request(request_id))
@@ -104,7 +104,7 @@ class DishonestRelay(Case):
 
     def test_a_frame_encrypted_with_the_relays_keys_closes_the_stream(self):
         stream = self.working_stream()
-        self.hop.send(self.request(os.urandom(8)))
+        self.hop.send(self.request(next(self.request_ids)))
         self.assertFalse(self.is_served(stream))
 
     def test_a_relay_cannot_take_the_members_place_in_the_handshake(self):

@@ -42,9 +42,9 @@ private:
         options.self.name = "bare";
         options.self.gossip_port = 7946;
         options.self.addresses = std::move(addresses);
-        return std::make_unique<node::logic_type>(crypto::ed25519_identity::generate().value(),
-                                                  crypto::xchacha_sealing{test_key()},
-                                                  crypto::secure_rng::make().value(), std::move(options));
+        return std::make_unique<peerkit::node::node_logic<node::policies>>(
+            crypto::ed25519_identity::generate().value(), crypto::xchacha_sealing{test_key()},
+            crypto::secure_rng::make().value(), std::move(options));
     }
 };
 

@@ -16,11 +16,10 @@ namespace {
 using logic = node::node_logic<fake_policies<gossip::allow_list>>;
 } // namespace
 
-TEST_CASE("the engine of a node has the policies that the node was made with") {
+TEST_CASE("a node has the policies that it was made with") {
     puppet const listed{1}, unlisted{2};
     basic_stage<logic> s{logic::options{}, gossip::allow_list{{listed.id()}}};
     REQUIRE(s.start());
-    static_assert(std::same_as<decltype((*s).engine()), gossip::engine<fake_policies<gossip::allow_list>>&>);
     CHECK((*s).handler().admits(listed.id()));
     CHECK_FALSE((*s).handler().admits(unlisted.id()));
 }
