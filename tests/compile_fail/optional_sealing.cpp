@@ -21,5 +21,10 @@ struct bad_key_stream : crypto::xchacha_sealing {
 #endif
 };
 
-gossip::engine<gossip::policies<crypto::fake_identity, bad_begin_run, seeded_rng>>::options const first;
-gossip::engine<gossip::policies<crypto::fake_identity, bad_key_stream, seeded_rng>>::options const second;
+template <typename Sealing>
+void construct_engine(crypto::fake_identity identity, Sealing seal) {
+    using policies = gossip::policies<crypto::fake_identity, Sealing, seeded_rng>;
+    gossip::engine<policies> const engine{identity, std::move(seal), seeded_rng{1}, {}};
+}
+template void construct_engine(crypto::fake_identity, bad_begin_run);
+template void construct_engine(crypto::fake_identity, bad_key_stream);
