@@ -28,8 +28,6 @@ class access_lists {
 public:
     /// Allows only these nodes. An empty list allows none.
     PEERKIT_DECL void allow_only(std::vector<node_id> ids);
-    /// Removes the allow list, so that every node is allowed.
-    void allow_all() noexcept { allowed_.reset(); }
     /// Returns true if there is an allow list.
     [[nodiscard]] bool is_restricted() const noexcept { return allowed_.has_value(); }
     /// Returns the allow list in ascending order, or an empty span if there is none.

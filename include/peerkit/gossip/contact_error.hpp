@@ -78,11 +78,6 @@ struct domain_of<gossip::contact_error> {
     static constexpr error_domain const& get() noexcept { return domain; }
 };
 
-namespace gossip {
-/// The number of values, including 0 for "no error".
-inline constexpr std::uint16_t contact_error_count = std::size(domain_of<contact_error>::rows);
-} // namespace gossip
-
 PEERKIT_END_NAMESPACE
 
 #endif

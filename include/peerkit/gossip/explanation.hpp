@@ -4,7 +4,6 @@
 #define PEERKIT_GOSSIP_EXPLANATION_HPP
 
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/description.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -24,7 +23,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
 /// What a node knows about one member, and why the member has its state. `net::node::explain` and
-/// `engine_core::explain` return it. It is a copy; all ages count back from `asked`.
+/// `engine_core::explain` return it. It is a copy; all ages count back from the time of the call.
 ///
 /// @par Example
 /// @code
@@ -42,8 +41,6 @@ struct explanation {
     /// One address of the member.
     struct way {
         ip_endpoint where{};
-        address_kind kind = address_kind::unspecified;
-        bool in_use = false;
         bool proven = false; ///< the member has answered from there
     };
     /// One change of the member.
@@ -72,15 +69,10 @@ struct explanation {
     std::vector<way> ways{};              ///< in the order in which this node tries them
     std::vector<ip_endpoint> ruled_out{}; ///< addresses that the host does not let this node contact
     std::vector<change> changes{};        ///< latest changes, the oldest first; older ones are forgotten
-    time_point asked{};
-    bool forced_out = false; ///< it is `left` because of `force_leave`
-    bool revoked = false;    ///< it is `left` because its identity was revoked
-    member_path path{};      ///< how this node reaches it now
-    witness relay{};         ///< the relay of `path` with its name
-
-    /// Returns the latest `member_up` in `changes`, which shows how this node learnt of the member. Null if it is not
-    /// there any more. Points into `changes`.
-    [[nodiscard]] PEERKIT_DECL change const* learnt() const noexcept;
+    bool forced_out = false;              ///< it is `left` because of `force_leave`
+    bool revoked = false;                 ///< it is `left` because its identity was revoked
+    member_path path{};                   ///< how this node reaches it now
+    witness relay{};                      ///< the relay of `path` with its name
 };
 
 namespace detail {

@@ -75,8 +75,6 @@ public:
     [[nodiscard]] std::uint64_t dropped() const noexcept { return dropped_; }
     /// Returns how many bytes of the memory are in use.
     [[nodiscard]] std::size_t used() const noexcept { return used_; }
-    /// Returns the size of the memory in bytes.
-    [[nodiscard]] std::size_t capacity() const noexcept { return ring_.size(); }
 
     /// Returns the recording as the content of a file, which `sim::recording_view` and `examples/replay.cpp` read.
     /// Empty before the node was started.

@@ -79,8 +79,6 @@ struct alignas(64) member {
     [[nodiscard]] byte_view record_bytes() const noexcept { return {bytes, size}; }
     /// Returns a view of the signed record. Valid until the record is replaced or the member is erased.
     [[nodiscard]] wire::record_view record() const noexcept { return wire::record_view::trusted(record_bytes()); }
-    /// Returns incarnation and state.
-    [[nodiscard]] membership::standing standing() const noexcept { return {incarnation(), state}; }
     /// Returns the incarnation of the record.
     [[nodiscard]] std::uint64_t incarnation() const noexcept { return record().incarnation(); }
     /// Returns whether `suspicion` is the index of a running suspicion.

@@ -42,8 +42,6 @@ TEST_CASE("an allow list admits only its nodes, and an empty one admits none") {
     lists.allow_only({});
     CHECK(lists.is_restricted());
     CHECK_FALSE(lists.admits(id_of(1)));
-    lists.allow_all();
-    CHECK(lists.admits_all());
 }
 
 TEST_CASE("a ban overrides the allow list until it is lifted") {

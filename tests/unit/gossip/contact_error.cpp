@@ -4,7 +4,9 @@
 
 #include <doctest/doctest.h>
 
+#include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <set>
 #include <string_view>
 
@@ -12,13 +14,14 @@ using peerkit::error;
 using peerkit::gossip::contact_error;
 
 TEST_CASE("every contact error has a distinct message and names its domain") {
+    constexpr std::size_t count = std::size(peerkit::domain_of<contact_error>::rows);
     std::set<std::string_view> sentences;
-    for (std::uint16_t value = 1; value < peerkit::gossip::contact_error_count; ++value) {
+    for (std::uint16_t value = 1; value < count; ++value) {
         error const e{static_cast<contact_error>(value)};
         CHECK(e.domain() == "contact");
         CHECK(e.sentence() != "unknown contact error");
         sentences.insert(e.sentence());
     }
-    CHECK(sentences.size() + 1 == peerkit::gossip::contact_error_count);
+    CHECK(sentences.size() + 1 == count);
     CHECK(error{static_cast<contact_error>(0)}.sentence() == "unknown contact error");
 }

@@ -28,8 +28,7 @@ explanation sample() {
     e.probed_now = true;
     e.last_heard = 6s;
     e.round_trip = membership::round_trip{1200us, 300us};
-    e.ways = {{{ip_address::v4(10, 0, 0, 2), 9000}, address_kind::local, true, true},
-              {{ip_address::v4(192, 0, 2, 2), 9000}, address_kind::global, false, false}};
+    e.ways = {{{ip_address::v4(10, 0, 0, 2), 9000}, true}, {{ip_address::v4(192, 0, 2, 2), 9000}, false}};
     e.changes = {{5min, gossip::event_kind::member_up, gossip::cause::announced, {short_id{1}, "db1"}},
                  {3200ms, gossip::event_kind::member_suspected, gossip::cause::none, {}}};
     return e;
@@ -66,14 +65,4 @@ TEST_CASE("an explanation is silent about what is not known") {
                         "  never heard from directly\n");
     e.is_self = true;
     CHECK(to_text(e) == "x (0000000000000000) has been alive for 0 us, incarnation 0, this node itself\n");
-}
-
-TEST_CASE("how a member was learnt is the latest time it came up") {
-    explanation e = sample();
-    REQUIRE(e.learnt() != nullptr);
-    CHECK(e.learnt()->ago == 5min);
-    e.changes.push_back({1s, gossip::event_kind::member_up, gossip::cause::contacted, {}});
-    CHECK(e.learnt()->why == gossip::cause::contacted);
-    e.changes.clear();
-    CHECK(e.learnt() == nullptr);
 }

@@ -199,7 +199,6 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
     report.in_state = std::max(now - row.since, duration::zero());
     report.incarnation = record.incarnation();
     report.reported = row.reported;
-    report.asked = now;
     if (row.has_suspicion()) {
         membership::suspicion const& suspicion = suspicions_[row.suspicion];
         for (short_id const accuser : suspicion.names()) report.accusers.push_back(witness(accuser));
@@ -213,18 +212,8 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
     report.path = *path_to(row.key);
     if (report.path.kind == path_kind::relayed) report.relay = witness(report.path.relay);
     membership::address_book::endpoints const paths = paths_.default_paths(*this, at);
-    for (std::size_t i = 0; i < paths.size; ++i) {
-        explanation::way path{paths.where[i]};
-        path.in_use = i == 0;
-        path.proven = i == 0 && (row.proven != 0 || row.elsewhere);
-        path.kind = address_kind::observed; // unless the record announces it
-        if (auto index = record.index_of(path.where)) {
-            for (typed_address const& a : record.addresses()) {
-                if ((*index)-- == 0) path.kind = a.kind;
-            }
-        }
-        report.ways.push_back(path);
-    }
+    for (std::size_t i = 0; i < paths.size; ++i)
+        report.ways.push_back({.where = paths.where[i], .proven = i == 0 && (row.proven != 0 || row.elsewhere)});
     for (std::size_t i = 0; i < record.address_count(); ++i) {
         if (!row.may_use(i)) report.ruled_out.push_back(record.gossip_endpoint(i));
     }

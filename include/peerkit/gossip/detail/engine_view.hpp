@@ -46,7 +46,6 @@ class prober;
 class push_pull;
 class relay_server;
 class request_client;
-class request_server;
 class signature_checker;
 class tcp_fallback;
 class transitions;
@@ -149,7 +148,6 @@ public:
     [[nodiscard]] auto& relay_server() const noexcept { return checked(engine_->relay_server_); }
     [[nodiscard]] auto& relays() const noexcept { return checked(engine_->relays_); }
     [[nodiscard]] auto& request_client() const noexcept { return checked(engine_->request_client_); }
-    [[nodiscard]] auto& request_server() const noexcept { return checked(engine_->request_server_); }
     [[nodiscard]] auto& ring() const noexcept { return checked(engine_->ring_); }
     [[nodiscard]] auto& signatures() const noexcept { return checked(engine_->signatures_); }
     [[nodiscard]] auto& suspicions() const noexcept { return checked(engine_->suspicions_); }

@@ -8,14 +8,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL explanation::change const* explanation::learnt() const noexcept {
-    change const* found = nullptr;
-    for (change const& one : changes) {
-        if (one.kind == event_kind::member_up) found = &one;
-    }
-    return found;
-}
-
 namespace detail {
 
 PEERKIT_DECL std::string short_duration(duration span) {

@@ -47,7 +47,6 @@ public:
             if (entry.subject == subject) f(entry);
         }
     }
-    [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
 
 private:
     membership::detail::plain_vector<journal_entry> entries_;

@@ -43,11 +43,8 @@ public:
     [[nodiscard]] membership::slot subject() const noexcept { return subject_; }
     [[nodiscard]] short_id subject_key() const noexcept { return key_; }
     [[nodiscard]] std::uint64_t nonce() const noexcept { return nonce_; }
-    [[nodiscard]] std::size_t helpers_asked() const noexcept { return asked_; }
-    [[nodiscard]] unsigned nacks() const noexcept { return nacks_; }
     /// Direct pings so far.
     [[nodiscard]] unsigned tries() const noexcept { return tries_; }
-    [[nodiscard]] unsigned wave() const noexcept { return waves_; }
 
     /// @param where the addresses to try, in order; more than one only for a member that announces several, none
     ///              for one that only helpers may contact
@@ -59,7 +56,6 @@ public:
     passed_question question{};
 
     /// Addresses to try; all belong to the subject.
-    [[nodiscard]] std::size_t addresses() const noexcept { return where_.size; }
     [[nodiscard]] ip_endpoint const& address(std::size_t i) const noexcept { return where_.where[i]; }
     /// The nonce of the ping due now to that address: each ping has its own, so that the answer tells which of them was
     /// answered.

@@ -125,9 +125,6 @@ public:
         return static_cast<std::uint32_t>(print(e, salt));
     }
 
-    /// Entries that went because their owner had too many.
-    [[nodiscard]] std::uint64_t evicted() const noexcept { return evicted_; }
-
     // News: what is still sent to others, least often sent first.
     [[nodiscard]] std::size_t queued() const noexcept { return news_.size(); }
     /// Something was never sent.
@@ -212,7 +209,6 @@ private:
     std::size_t size_ = 0;
     std::size_t bytes_ = 0;
     detail::transmit_queue<16, 4> news_;
-    std::uint64_t evicted_ = 0; ///< entries dropped for newer ones of an owner over its caps
     std::vector<std::uint32_t> marks_;
 };
 

@@ -228,7 +228,6 @@ PEERKIT_DECL bool entry_store::make_room(owner_row& of, id replaced, wire::entry
         *link = rows_[at].next;
         discount(of, at);
         release(at);
-        ++evicted_;
     }
     return true;
 }

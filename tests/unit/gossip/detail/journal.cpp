@@ -46,7 +46,6 @@ TEST_CASE("the oldest gives way, and the order stays") {
     for (std::uint64_t i = 0; i < journal::most * 5 / 2; ++i) note(log, 1, gossip::event_kind::member_up, i);
     auto const found = entries(log, 1);
     REQUIRE(found.size() == journal::most);
-    CHECK(log.size() == journal::most);
     for (std::size_t i = 0; i < found.size(); ++i)
         CHECK(static_cast<std::uint64_t>(found[i].by) == journal::most * 3 / 2 + i);
 }

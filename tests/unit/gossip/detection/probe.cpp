@@ -129,12 +129,12 @@ TEST_CASE("a helper is asked once, and no more helpers than there is room for") 
     CHECK_FALSE(p.ask(name(1)));
     for (std::uint64_t i = 2; i <= probe::max_helpers; ++i) CHECK(p.ask(name(i)));
     CHECK_FALSE(p.ask(name(100)));
-    CHECK(p.helpers_asked() == probe::max_helpers);
+    CHECK(p.failure().helpers == probe::max_helpers);
     p.nack();
-    CHECK(p.nacks() == 1);
+    CHECK(p.failure().nacks == 1);
     p.begin(4, name(8), 98, addresses(1), gossip::full_plan(gossip::lan()), time_point{11s});
-    CHECK(p.nacks() == 0);
-    CHECK(p.helpers_asked() == 0);
+    CHECK(p.failure().nacks == 0);
+    CHECK(p.failure().helpers == 0);
     CHECK(p.ask(name(1)));
 }
 
@@ -156,7 +156,6 @@ TEST_CASE("a member with one address is pinged there and nowhere else, and diall
     probe p;
     time_point const start{10s};
     p.begin(3, name(7), 99, addresses(1), gossip::full_plan(gossip::lan()), start);
-    CHECK(p.addresses() == 1);
     for (std::uint8_t i = 0; i < t.direct_tries; ++i) {
         REQUIRE(p.due(start + t.probe_retry * i) == probe_step::ping);
         std::vector<std::size_t> to;

@@ -120,12 +120,10 @@ TEST_CASE("explain reports a member's accusers, time left to refute, last-heard 
     CHECK_FALSE(why->round_trip);
     REQUIRE(why->ways.size() == 1);
     CHECK(why->ways[0].where == p.where);
-    CHECK(why->ways[0].kind == address_kind::local);
-    CHECK(why->ways[0].in_use);
-    REQUIRE(why->learnt() != nullptr);
-    CHECK(why->learnt()->why == cause::contacted);
-    CHECK(why->learnt()->by.name == "n1");
     REQUIRE(why->changes.size() == 2);
+    CHECK(why->changes[0].kind == event_kind::member_up);
+    CHECK(why->changes[0].why == cause::contacted);
+    CHECK(why->changes[0].by.name == "n1");
     CHECK(why->changes[1].kind == event_kind::member_suspected);
     CHECK(why->changes[1].by.id == a.key());
     auto const self = s->explain(s->id(), s.now());

@@ -187,7 +187,6 @@ TEST_CASE("one member's entries do not go beyond their caps: the highest version
         CHECK(store.find(0, "k61") != entry_store::none);
         CHECK_FALSE(merge(store, 0, said[3])); // too old, and nothing is lost for it
         CHECK(store.count(0) == limits::entries);
-        if (round == 0) CHECK(store.evicted() == 60);
         std::reverse(said.begin(), said.end());
         if (round == 1)
             for (std::size_t i = said.size(); i > 1; --i)
