@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The accusations that a node prepares, each with the answers of its witnesses.
+// An accusation that a node prepares, with the answers of its witnesses.
 #ifndef PEERKIT_GOSSIP_DETECTION_ACCUSATION_HPP
 #define PEERKIT_GOSSIP_DETECTION_ACCUSATION_HPP
 
@@ -8,7 +8,6 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detection/witnesses.hpp>
-#include <peerkit/gossip/members/plain_vector.hpp>
 
 #include <array>
 #include <cstddef>
@@ -79,31 +78,6 @@ private:
     bool refuted_ = false;
     bool repeated_ = false;
     bool published_ = false;
-};
-
-/// The accusations under way, capped.
-class accusation_list {
-public:
-    static constexpr std::size_t most = 64;
-
-    /// Room for as many as a settled cluster needs is taken at once.
-    PEERKIT_DECL accusation_list();
-
-    [[nodiscard]] bool empty() const noexcept { return running_.empty(); }
-    [[nodiscard]] bool full() const noexcept { return running_.size() >= most; }
-    [[nodiscard]] std::size_t size() const noexcept { return running_.size(); }
-    [[nodiscard]] accusation& operator[](std::size_t i) noexcept { return running_[i]; }
-    [[nodiscard]] PEERKIT_DECL accusation* find(short_id subject) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool contains(short_id subject) const noexcept;
-    [[nodiscard]] PEERKIT_DECL accusation* by_nonce(std::uint64_t nonce) noexcept;
-    PEERKIT_DECL void add(accusation const& made);
-    PEERKIT_DECL void remove(short_id subject) noexcept;
-    /// Forgets the accusations of this member, and those that it is a witness of.
-    PEERKIT_DECL void forget(short_id key) noexcept;
-    PEERKIT_DECL void clear() noexcept;
-
-private:
-    membership::detail::plain_vector<accusation> running_;
 };
 
 } // namespace gossip

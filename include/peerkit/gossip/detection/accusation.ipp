@@ -42,35 +42,6 @@ PEERKIT_DECL bool accusation::widen(time_point now) noexcept {
     return true;
 }
 
-PEERKIT_DECL accusation_list::accusation_list() { running_.reserve(most / 2); }
-
-PEERKIT_DECL accusation* accusation_list::find(short_id subject) noexcept {
-    return running_.find_if([&](accusation const& a) { return a.subject() == subject; });
-}
-
-PEERKIT_DECL bool accusation_list::contains(short_id subject) const noexcept {
-    return running_.find_if([&](accusation const& a) { return a.subject() == subject; }) != nullptr;
-}
-
-PEERKIT_DECL accusation* accusation_list::by_nonce(std::uint64_t nonce) noexcept {
-    return running_.find_if([&](accusation const& a) { return a.nonce() == nonce; });
-}
-
-PEERKIT_DECL void accusation_list::add(accusation const& made) { running_.push_back(made); }
-
-PEERKIT_DECL void accusation_list::remove(short_id subject) noexcept {
-    running_.erase_if([&](accusation const& a) { return a.subject() == subject; });
-}
-
-PEERKIT_DECL void accusation_list::forget(short_id key) noexcept {
-    running_.erase_if([&](accusation const& a) {
-        auto const by = a.witnesses();
-        return a.subject() == key || std::find(by.begin(), by.end(), key) != by.end();
-    });
-}
-
-PEERKIT_DECL void accusation_list::clear() noexcept { running_.clear(); }
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

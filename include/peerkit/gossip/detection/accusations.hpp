@@ -42,6 +42,7 @@ class accusations : component<contact_log, path_selector, policy_calls, prober, 
 public:
     explicit accusations(tunables const& tuning)
         : final_probe_budget_{tuning.looks_per_second, tuning.looks_per_second} {
+        pending_.reserve(max_pending / 2);
         baselines_.reserve(32); // like `suspicion_set`, so that a stable cluster causes no allocation
     }
 
@@ -69,11 +70,12 @@ public:
     /// Drops the pending accusations, when this node leaves or resumes after a pause.
     PEERKIT_DECL void clear() noexcept;
     /// Drops the accusations against, or confirmed by, a member that is no longer admitted.
-    void forget(short_id key) noexcept { pending_.forget(key); }
+    PEERKIT_DECL void forget(short_id key) noexcept;
 
 private:
     /// The number of witnesses that reduces the suspicion timeout to its minimum.
     static constexpr unsigned enough_witnesses = 3;
+    static constexpr std::size_t max_pending = 64;
 
     /// Measured from when a group of witnesses was first asked.
     struct witness_timeouts {
@@ -86,6 +88,8 @@ private:
         std::uint64_t counter_before = 0;
     };
 
+    [[nodiscard]] PEERKIT_DECL bool is_pending(short_id subject) const noexcept;
+    PEERKIT_DECL void drop(short_id subject) noexcept;
     PEERKIT_DECL static void ask_witnesses(context node, accusation const& pending);
     PEERKIT_DECL void publish(context node, accusation& pending);
     PEERKIT_DECL void expire_accusations(context node);
@@ -100,7 +104,7 @@ private:
                                                                member const& subject) const noexcept;
     PEERKIT_DECL void record_baseline(const_context node, member const& subject);
 
-    accusation_list pending_;
+    membership::detail::plain_vector<accusation> pending_;
     membership::detail::plain_vector<counter_baseline> baselines_; ///< at most one per suspicion
     time_point next_ = never;
     token_bucket final_probe_budget_;

@@ -20,16 +20,16 @@ PEERKIT_DECL void accusations::accuse(context node, slot at) {
     if (node.self().traits().detector.accuse != accusing::quietly || row.state != member_state::alive ||
         node.self().is_isolated())
         return suspect_now();
-    if (pending_.contains(row.key)) return;
+    if (is_pending(row.key)) return;
     witness_set const witnesses{node.table(), self, row.key, row.incarnation(), node.contacts().heard, node.now()};
     if (witnesses.size() == 0) return suspect_now();
-    if (pending_.full()) {
+    if (pending_.size() >= max_pending) {
         ++node.counters().probes_unsure;
         return;
     }
     ++node.counters().accusations;
     accusation const pending{row.key, row.incarnation(), node.draw() | 1U, witnesses, node.now()};
-    pending_.add(pending);
+    pending_.push_back(pending);
     ask_witnesses(node, pending);
     update_deadline(node);
 }
@@ -49,7 +49,22 @@ PEERKIT_DECL void accusations::probe_successors(context node, short_id silent) {
 }
 
 PEERKIT_DECL bool accusations::is_investigating(context node, short_id key) const noexcept {
-    return pending_.contains(key) || node.prober().has_extra_probe(key);
+    return is_pending(key) || node.prober().has_extra_probe(key);
+}
+
+PEERKIT_DECL bool accusations::is_pending(short_id subject) const noexcept {
+    return pending_.find_if([&](accusation const& a) { return a.subject() == subject; }) != nullptr;
+}
+
+PEERKIT_DECL void accusations::drop(short_id subject) noexcept {
+    pending_.erase_if([&](accusation const& a) { return a.subject() == subject; });
+}
+
+PEERKIT_DECL void accusations::forget(short_id key) noexcept {
+    pending_.erase_if([&](accusation const& a) {
+        auto const by = a.witnesses();
+        return a.subject() == key || std::find(by.begin(), by.end(), key) != by.end();
+    });
 }
 
 /// Sends a `check` to each witness in the current group that has not reported yet. See `prober::on_check`.
@@ -66,8 +81,8 @@ PEERKIT_DECL void accusations::ask_witnesses(context node, accusation const& pen
 
 PEERKIT_DECL void accusations::on_witness_report(context node, wire::message const& m, origin const& from,
                                                  packet_notes& said) {
-    accusation* const pending = from.over_stream ? nullptr : pending_.by_nonce(m.nonce);
-    if (pending == nullptr) return node.refuse(gossip_error::unexpected_ack);
+    accusation* const pending = pending_.find_if([&](accusation const& a) { return a.nonce() == m.nonce; });
+    if (pending == nullptr || from.over_stream) return node.refuse(gossip_error::unexpected_ack);
     short_id const subject = pending->subject();
     // `heard` counts only with the subject's proof, or a single witness could keep a crashed member alive.
     finding report = finding::unheard;
@@ -79,13 +94,13 @@ PEERKIT_DECL void accusations::on_witness_report(context node, wire::message con
     // Another member cannot reach the subject either, so the failed probe no longer counts against local health.
     if (report == finding::unheard) node.policies().accusation_confirmed(subject);
     if (is_outdated(node, *pending)) {
-        pending_.remove(subject);
+        drop(subject);
     } else if (pending->is_published()) {
         // Only the subject can refute it now, but a late confirmation still shortens the suspicion.
         if (report == finding::unheard) publish(node, *pending);
     } else if (pending->refuted()) { // a witness has proved an ack
         ++node.counters().accusations_let_go;
-        pending_.remove(subject);
+        drop(subject);
     } else if (pending->proven(enough_witnesses)) { // enough witnesses have failed too
         publish(node, *pending);
     } else {
@@ -108,7 +123,7 @@ PEERKIT_DECL void accusations::publish(context node, accusation& pending) {
     if (first && !pending.proven(enough_witnesses) && pending.widen(node.now()))
         ask_witnesses(node, pending);
     else if (first || pending.proven(enough_witnesses))
-        pending_.remove(subject);
+        drop(subject);
     node.transitions().suspect(node, at, std::span{accusers}.first(count), cause::probe_failed);
 }
 
@@ -125,7 +140,7 @@ PEERKIT_DECL void accusations::expire_accusations(context node) {
     for (std::size_t i = 0; i < pending_.size();) {
         accusation& pending = pending_[i];
         if (is_outdated(node, pending)) {
-            pending_.remove(pending.subject());
+            drop(pending.subject());
             continue;
         }
         if (!pending.repeated() && now - pending.begun() >= retransmit) {
@@ -142,7 +157,7 @@ PEERKIT_DECL void accusations::expire_accusations(context node) {
         } else {
             // If no witness responded at all, the fault is probably in this node's own network.
             if (!pending.answered()) ++node.counters().probes_unsure;
-            pending_.remove(pending.subject());
+            drop(pending.subject());
         }
     }
     update_deadline(node);
@@ -163,8 +178,8 @@ PEERKIT_DECL accusations::witness_timeouts accusations::timeouts(const_context n
 PEERKIT_DECL void accusations::update_deadline(context node) noexcept {
     auto const [retransmit, give_up] = timeouts(node);
     next_ = never;
-    for (std::size_t i = 0; i < pending_.size(); ++i)
-        next_ = std::min(next_, pending_[i].begun() + (pending_[i].repeated() ? give_up : retransmit));
+    for (accusation const& pending : pending_)
+        next_ = std::min(next_, pending.begun() + (pending.repeated() ? give_up : retransmit));
 }
 
 PEERKIT_DECL void accusations::clear() noexcept {

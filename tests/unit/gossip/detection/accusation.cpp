@@ -11,7 +11,6 @@
 using namespace peerkit;
 using namespace std::chrono_literals;
 using gossip::accusation;
-using gossip::accusation_list;
 using gossip::finding;
 using gossip::detail::witness_set;
 
@@ -108,19 +107,4 @@ TEST_CASE("who only says that it heard the subject neither ends an accusation no
     CHECK_FALSE(a.proven(3));
     CHECK(a.answer(asked[2], finding::unheard));
     CHECK(a.proven(3));
-}
-
-TEST_CASE("an accusation is found by its subject and by its nonce, until it is removed") {
-    accusation_list list;
-    list.add(made(20));
-    CHECK(list.find(subject) != nullptr);
-    CHECK(list.by_nonce(99) != nullptr);
-    CHECK(list.by_nonce(98) == nullptr);
-    list.remove(subject);
-    CHECK(list.find(subject) == nullptr);
-    CHECK(list.empty());
-    for (std::size_t i = 0; i < accusation_list::most; ++i) list.add(made(2));
-    CHECK(list.full());
-    list.clear();
-    CHECK(list.empty());
 }
