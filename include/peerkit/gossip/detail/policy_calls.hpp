@@ -97,8 +97,10 @@ public:
     /// The id of another accepted network key to try, or of the current key if there is no other.
     [[nodiscard]] virtual std::uint32_t other_key() const noexcept = 0;
 
-    /// `Compression`: see `compressor`. Called only where `policy_traits::compresses`.
+    /// `Compression`. Called only where `policy_traits::compresses`. `expand` returns the plaintext to be read: `plain`
+    /// itself, or what it expands to, which has at most `max_size` bytes and is valid until the next call.
     [[nodiscard]] virtual result<byte_span> expand(byte_span plain, std::size_t max_size, counters& stats) noexcept = 0;
+    /// Compresses the `size` bytes at the front of `buffer` if they are many and it pays; returns how many are left.
     [[nodiscard]] virtual std::size_t compress(byte_span buffer, std::size_t size, counters& stats) noexcept = 0;
 
     /// `AnnouncementHandler`.

@@ -3,14 +3,15 @@
 #ifndef PEERKIT_GOSSIP_DETAIL_POLICY_SET_HPP
 #define PEERKIT_GOSSIP_DETAIL_POLICY_SET_HPP
 
+#include <peerkit/core/limits.hpp>
 #include <peerkit/crypto/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/compressor.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/peer_selection.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
+#include <peerkit/wire/compression.hpp>
 
 #include <concepts>
 #include <cstddef>
@@ -39,7 +40,9 @@ public:
                compression compress, peer_selection selection)
         : policy_calls{identity.id(), make_traits()}, identity_{std::move(identity)}, sealing_{std::move(seal)},
           rng_{std::move(rng)}, handler_{std::move(handler)}, repair_{std::move(repair)}, detector_{std::move(watch)},
-          compressor_{std::move(compress)}, selection_{std::move(selection)} {}
+          compression_{std::move(compress)}, selection_{std::move(selection)} {
+        if constexpr (compresses) frames_.reset(new std::byte[2 * limits::stream_frame]);
+    }
 
     [[nodiscard]] detector const& watch() const noexcept { return detector_; }
     [[nodiscard]] announcements& handler() noexcept { return handler_; }
@@ -47,6 +50,7 @@ public:
 
 private:
     static constexpr bool has_pair_keys = crypto::PairSealing<sealing>;
+    static constexpr bool compresses = compression::algorithm != wire::compression_algorithms::none;
 
     // The concepts alone do not catch a misspelt function, and `Policies` need not be a `gossip::policies`.
     static_assert(check_announcement_handler<announcements>() && check_anti_entropy<anti_entropy>() &&
@@ -62,7 +66,7 @@ private:
         "docs/internals/extend.md");
 
     [[nodiscard]] static constexpr policy_traits make_traits() noexcept {
-        policy_traits made{detector::traits, 0, sealing::suite, compressor<compression>::active};
+        policy_traits made{detector::traits, 0, sealing::suite, compresses};
         made.keys_streams = crypto::StreamSealing<sealing>;
         if constexpr (detector::traits.watch == watching::heartbeats) made.silence = detector::silence;
         made.selective = !admits_every_node<announcements>();
@@ -136,10 +140,24 @@ private:
         return sealing_.key_id();
     }
     result<byte_span> expand(byte_span plain, std::size_t most, gossip::counters& counted) noexcept override {
-        return compressor_.expand(plain, most, counted);
+        if constexpr (compresses) {
+            if (wire::compressed_packet::is(plain)) {
+                ++counted.packets_expanded;
+                return wire::compressed_packet::expand(compression_, plain, byte_span{frames_.get(), most});
+            }
+        }
+        return plain;
     }
     std::size_t compress(byte_span room, std::size_t size, gossip::counters& counted) noexcept override {
-        return compressor_.compress(room, size, counted);
+        if constexpr (compresses) {
+            if (size <= limits::uncompressed) return size;
+            byte_span const scratch{frames_.get() + limits::stream_frame, limits::stream_frame};
+            std::size_t const left = wire::compressed_packet::write(compression_, room, size, scratch);
+            counted.packets_compressed += left != size ? 1U : 0U;
+            counted.bytes_saved += size - left;
+            return left;
+        }
+        return size;
     }
 
     bool admits(node_id const& id) const noexcept override {
@@ -192,7 +210,8 @@ private:
     announcements handler_;
     anti_entropy repair_;
     detector detector_;
-    compressor<compression> compressor_;
+    compression compression_;
+    std::unique_ptr<std::byte[]> frames_; ///< one frame for what was expanded, one to compress into
     peer_selection selection_;
     crypto::detail::pairing<sealing> pairs_;
 };

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compressed packets between engines: to whom, from whom, how much of it.
-#include <peerkit/gossip/detail/compressor.hpp>
+#include <peerkit/gossip/detail/policy_set.hpp>
 
 #include <doctest/doctest.h>
 
