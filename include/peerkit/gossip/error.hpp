@@ -160,8 +160,20 @@ struct domain_of<gossip::gossip_error> {
 };
 
 namespace gossip {
+
 /// Number of values, with 0 for "no error".
 inline constexpr std::uint16_t gossip_error_count = std::size(domain_of<gossip_error>::rows);
+
+/// Returns the enumerator's name. Unlike the error's message, it does not change between releases.
+///
+/// @par Example
+/// @code
+/// log(gossip::refusal_name(gossip::gossip_error::bad_signature)); // "bad_signature"
+/// @endcode
+[[nodiscard]] constexpr std::string_view refusal_name(gossip_error why) noexcept {
+    return peerkit::detail::row_of<domain_of<gossip_error>::rows>(why).name;
+}
+
 } // namespace gossip
 
 PEERKIT_END_NAMESPACE
