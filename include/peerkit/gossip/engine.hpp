@@ -41,7 +41,7 @@ public:
     using anti_entropy = typename Policies::anti_entropy;
     using detector = typename Policies::detector;
     using compression = typename Policies::compression;
-    using peer_selection = detail::selection_of<Policies>;
+    using peer_selection = typename Policies::peer_selection;
 
     /// Makes a member that does not run yet. The policies are moved into it.
     engine(signing identity, sealing seal, random rng, options chosen, announcements handler = announcements{},

@@ -4,7 +4,6 @@
 #define PEERKIT_GOSSIP_DETAIL_POLICY_OBJECTS_HPP
 
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/peer_selection.hpp>
 
 #include <concepts>
 #include <utility>
@@ -17,27 +16,12 @@ namespace gossip::detail {
 template <typename T, typename... Types>
 inline constexpr int occurrences = (int{std::same_as<T, Types>} + ... + 0);
 
-/// The peer selection of `Policies`. An application's own list of policies need not name one.
-/// @{
-template <typename Policies>
-struct named_selection {
-    using type = uniform_peers;
-};
-template <typename Policies>
-    requires requires { typename Policies::peer_selection; }
-struct named_selection<Policies> {
-    using type = typename Policies::peer_selection;
-};
-template <typename Policies>
-using selection_of = typename named_selection<Policies>::type;
-/// @}
-
 /// How many of the policies have the type `Object`.
 template <typename Policies, typename Object>
 inline constexpr int roles_of =
     occurrences<Object, typename Policies::signing, typename Policies::sealing, typename Policies::rng,
                 typename Policies::announcements, typename Policies::anti_entropy, typename Policies::detector,
-                typename Policies::compression, selection_of<Policies>>;
+                typename Policies::compression, typename Policies::peer_selection>;
 
 template <typename Policy, typename... Objects>
 concept PassedOrDefault = occurrences<Policy, Objects...> != 0 || requires { Policy{}; };
@@ -63,7 +47,7 @@ consteval bool check_policy_objects() {
                                 PassedOrDefault<typename Policies::compression, Objects...>;
     static_assert(has_others, "peerkit: the anti-entropy or compression policy has no default constructor, so pass an "
                               "object after the configuration; see docs/policies.md");
-    constexpr bool has_selection = PassedOrDefault<selection_of<Policies>, Objects...>;
+    constexpr bool has_selection = PassedOrDefault<typename Policies::peer_selection, Objects...>;
     static_assert(has_selection, "peerkit: the peer selection policy has no default constructor, so pass an object "
                                  "after the configuration; see docs/policies.md");
     return are_policies && are_distinct && has_handler && has_detector && has_others && has_selection;

@@ -34,7 +34,7 @@ public:
     using anti_entropy = typename Policies::anti_entropy;
     using detector = typename Policies::detector;
     using compression = typename Policies::compression;
-    using peer_selection = selection_of<Policies>;
+    using peer_selection = typename Policies::peer_selection;
 
     policy_set(signing identity, sealing seal, random rng, announcements handler, anti_entropy repair, detector watch,
                compression compress, peer_selection selection)
