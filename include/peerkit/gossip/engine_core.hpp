@@ -25,7 +25,6 @@
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/member_view.hpp>
 #include <peerkit/gossip/members/address_book.hpp>
-#include <peerkit/gossip/members/eviction.hpp>
 #include <peerkit/gossip/members/forgotten.hpp>
 #include <peerkit/gossip/nat/address_conflicts.hpp>
 #include <peerkit/gossip/outbox.hpp>

@@ -10,7 +10,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/member_table.hpp>
-#include <peerkit/gossip/members/address_book.hpp>
 #include <peerkit/gossip/members/contact_log.hpp>
 #include <peerkit/gossip/members/entry_store.hpp>
 #include <peerkit/gossip/members/return_paths.hpp>

@@ -16,7 +16,6 @@
 #include <cstdint>
 #include <memory>
 #include <span>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {

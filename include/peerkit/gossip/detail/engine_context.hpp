@@ -7,7 +7,6 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/crypto/detail/frame.hpp>
 #include <peerkit/crypto/detail/signed_record.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/access_lists.hpp>
@@ -37,7 +36,6 @@
 #include <peerkit/gossip/members/endpoint_index.hpp>
 #include <peerkit/gossip/members/plain_vector.hpp>
 #include <peerkit/gossip/members/ring.hpp>
-#include <peerkit/gossip/members/slot_index.hpp>
 #include <peerkit/gossip/members/source_cache.hpp>
 #include <peerkit/gossip/messaging/broadcasts.hpp>
 #include <peerkit/gossip/messaging/request_client.hpp>

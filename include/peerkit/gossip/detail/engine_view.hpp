@@ -19,7 +19,6 @@
 #include <peerkit/gossip/tunables.hpp>
 
 #include <cstdint>
-#include <span>
 #include <type_traits>
 
 PEERKIT_BEGIN_NAMESPACE

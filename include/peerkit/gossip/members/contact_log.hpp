@@ -7,7 +7,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/members/last_heard.hpp>
-#include <peerkit/gossip/members/round_trip.hpp>
 #include <peerkit/gossip/members/round_trips.hpp>
 
 #include <algorithm>

@@ -5,13 +5,11 @@
 
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/endpoint.hpp>
-#include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/members/slot_index.hpp>
-#include <peerkit/wire/packed_range.hpp>
 #include <peerkit/wire/record.hpp>
 
 #include <cstddef>

@@ -7,7 +7,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/members/entry_store.hpp>
-#include <peerkit/gossip/members/eviction.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -6,7 +6,6 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/endpoint.hpp>
-#include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_table.hpp>
