@@ -66,10 +66,6 @@ public:
         ip_endpoint const path = paths_ != nullptr && row_->elsewhere ? paths_->find(at_) : ip_endpoint{};
         return path ? path : row_->endpoint();
     }
-    /// Returns true if `where` is one of the addresses that the member announces.
-    [[nodiscard]] bool announces(ip_endpoint const& where) const noexcept {
-        return row_->record().index_of(where).has_value();
-    }
     /// Returns the round trip time of this node's pings to the member; nothing before the first answer.
     [[nodiscard]] std::optional<membership::round_trip> round_trip() const noexcept {
         return log_ == nullptr ? std::nullopt : log_->trips.estimate(at_);

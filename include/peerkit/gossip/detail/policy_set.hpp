@@ -7,7 +7,6 @@
 #include <peerkit/crypto/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
-#include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/peer_selection.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
