@@ -48,7 +48,7 @@ public:
     using anti_entropy = typename Policies::anti_entropy;
     using detector = typename Policies::detector;
     using compression = typename Policies::compression;
-    using peer_selection = gossip::detail::selection_of<Policies>;
+    using peer_selection = typename Policies::peer_selection;
 
     /// Makes a node that does not run yet. The policies are moved into it.
     node_logic(signing identity, sealing seal, random rng, options chosen, announcements handler = announcements{},

@@ -94,7 +94,7 @@ struct basic_nodes {
                                       take_policy<typename Policies::anti_entropy>(objects...),
                                       take_policy<typename Policies::detector>(objects...),
                                       take_policy<typename Policies::compression>(objects...),
-                                      take_policy<gossip::detail::selection_of<Policies>>(objects...));
+                                      take_policy<typename Policies::peer_selection>(objects...));
     }
     /// Makes a node. This is what `world` calls.
     [[nodiscard]] std::unique_ptr<node_type> operator()(birth const& b) const { return make<node_type>(b); }

@@ -192,7 +192,7 @@ private:
                                             take_policy<typename Policies::anti_entropy>(objects...),
                                             take_policy<typename Policies::detector>(objects...),
                                             take_policy<typename Policies::compression>(objects...),
-                                            take_policy<gossip::detail::selection_of<Policies>>(objects...));
+                                            take_policy<typename Policies::peer_selection>(objects...));
     }
 
     /// Makes the recorded call, unless its arguments are invalid.

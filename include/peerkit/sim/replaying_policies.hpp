@@ -14,7 +14,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/announcement_handler.hpp>
 #include <peerkit/gossip/detail/output_digest.hpp>
-#include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 #include <peerkit/sim/recording.hpp>
@@ -346,7 +345,7 @@ struct replaying
                                          crypto::PairSealing<typename Policies::sealing>>,
                        replaying_rng, replaying_handler<typename Policies::announcements>,
                        typename Policies::anti_entropy, typename Policies::detector, typename Policies::compression,
-                       gossip::detail::selection_of<Policies>> {};
+                       typename Policies::peer_selection> {};
 
 } // namespace sim
 

@@ -39,7 +39,7 @@ template <typename Policies>
 using with_fake_crypto =
     gossip::policies<crypto::fake_identity, crypto::fake_sealing, seeded_rng, typename Policies::announcements,
                      typename Policies::anti_entropy, typename Policies::detector, typename Policies::compression,
-                     gossip::detail::selection_of<Policies>>;
+                     typename Policies::peer_selection>;
 
 /// True for policies that are, or wrap, the simulator's own.
 template <typename Policies>

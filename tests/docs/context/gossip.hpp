@@ -6,7 +6,6 @@
 #include <context/sans_io.hpp>
 #include <peerkit/gossip/detail/event_queue.hpp>
 #include <peerkit/gossip/detail/output_digest.hpp>
-#include <peerkit/gossip/detail/refusal_name.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/heartbeat.hpp>
 #include <peerkit/gossip/lifeguard.hpp>

@@ -271,7 +271,7 @@ private:
         look(hands_.now, out);
         insider_hands::acquaintance to;
         honest::for_each_member([&](gossip::member_view const& m) {
-            if (m.endpoint() == a.to || m.announces(a.to)) to = known(m);
+            if (m.endpoint() == a.to || m.record().index_of(a.to)) to = known(m);
         });
         byte_span const buffer = out.room(limits::datagram);
         copy_bytes(a.bytes, buffer);

@@ -7,7 +7,7 @@
 #include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/contact_error.hpp>
-#include <peerkit/gossip/detail/refusal_name.hpp>
+#include <peerkit/gossip/error.hpp>
 #include <peerkit/net/node_metrics.hpp>
 #include <peerkit/sys/host.hpp>
 
