@@ -10,10 +10,13 @@
 #include <string_view>
 #include <vector>
 
+#include <support/dns_records.hpp>
+
 namespace {
 
 using namespace peerkit;
 using namespace peerkit::wire;
+using tests::identical;
 
 void require(bool holds) {
     if (!holds) __builtin_trap();
@@ -28,29 +31,42 @@ bool same_strings(dns_string_reader left, dns_string_reader right) {
     }
 }
 bool same_names(std::optional<dns_name_view> left, std::optional<dns_name_view> right) {
-    return left.has_value() == right.has_value() && (!left || left->identical(*right));
+    return left.has_value() == right.has_value() && (!left || identical(*left, *right));
+}
+bool same_nsec(tests::nsec_data const& left, tests::nsec_data const& right) {
+    return identical(left.next_name, right.next_name) && equal(left.type_bitmaps, right.type_bitmaps);
 }
 bool same_data(dns_record const& left, dns_record const& right) {
-    if (!same_names(left.target(), right.target()) || !same_names(left.next_name(), right.next_name())) return false;
+    if (!same_names(left.target(), right.target())) return false;
     if (left.address() != right.address() || !same_strings(left.strings(), right.strings())) return false;
-    if (!equal(left.type_bitmaps(), right.type_bitmaps())) return false;
     auto const l = left.service(), r = right.service();
     if (l.has_value() != r.has_value()) return false;
     if (l) {
         return l->priority == r->priority && l->weight == r->weight && l->port == r->port &&
-               l->target.identical(r->target);
+               identical(l->target, r->target);
     }
-    bool const has_names = left.target() || left.next_name();
-    return has_names || equal(left.data(), right.data());
+    return left.target() || equal(left.data(), right.data());
 }
 void check_name(dns_name_view name) {
     require(name.size() >= 1 && name.size() <= dns_name_limit && name.stored_size() <= name.size() + 1);
     dns_name const kept{name};
-    require(kept.bytes().size() == name.size() && kept.view().identical(name) && kept == name);
+    require(kept.bytes().size() == name.size() && identical(kept, name) && kept == name);
     auto const again = dns_name::parse(name.to_string());
-    require(again && again->view().identical(name));
+    require(again && identical(*again, name));
 }
 
+/// Writes a record of another message. Compressed names in its data are valid only there, so they are written anew.
+result<void> copy_record(dns_message_view const& message, dns_record const& from, dns_writer& out) {
+    dns_record_head const head{from.name, from.time_to_live, from.section, from.class_bits};
+    if (auto const target = from.target()) return out.pointer(head, from.type, *target);
+    if (auto const is = from.service()) return out.service(head, *is);
+    auto const nsec = tests::nsec_of(message, from);
+    if (!nsec) return out.raw(head, from.type, from.data());
+    dns_name const next{nsec->next_name};
+    std::vector<std::byte> data(next.bytes().begin(), next.bytes().end());
+    data.insert(data.end(), nsec->type_bitmaps.begin(), nsec->type_bitmaps.end());
+    return out.raw(head, from.type, data);
+}
 /// Writes all of `from`; false where the names made whole need more than a message may have.
 bool copy(dns_message_view const& from, dns_writer& out) {
     auto questions = from.questions();
@@ -66,7 +82,7 @@ bool copy(dns_message_view const& from, dns_writer& out) {
     auto records = from.records();
     for (dns_record r; records.next(r);) {
         if (checked++ < 4) check_name(r.name);
-        auto const done = out.copy(r);
+        auto const done = copy_record(from, r, out);
         if (!done) {
             require(done.error() == wire_error::no_room && done.error().position() > dns_message_limit);
             return false;
@@ -92,13 +108,15 @@ void round_trip(byte_view bytes) {
     std::size_t count = 0;
     for (dns_question l, r; left_questions.next(l); ++count) {
         require(right_questions.next(r));
-        require(l.name.identical(r.name) && l.type == r.type && l.class_bits == r.class_bits);
+        require(identical(l.name, r.name) && l.type == r.type && l.class_bits == r.class_bits);
     }
     auto left = first->records(), right = second->records();
     for (dns_record l, r; left.next(l); ++count) {
         require(right.next(r));
-        require(l.name.identical(r.name) && l.type == r.type && l.class_bits == r.class_bits);
-        require(l.time_to_live == r.time_to_live && l.section == r.section && same_data(l, r));
+        require(identical(l.name, r.name) && l.type == r.type && l.class_bits == r.class_bits);
+        require(l.time_to_live == r.time_to_live && l.section == r.section);
+        auto const nsec = tests::nsec_of(*first, l);
+        require(nsec ? same_nsec(*nsec, tests::nsec_of(*second, r).value()) : same_data(l, r));
     }
     std::size_t stated = first->question_count();
     for (auto const s : {dns_section::answer, dns_section::authority, dns_section::additional})

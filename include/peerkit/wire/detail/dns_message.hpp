@@ -146,12 +146,6 @@ public:
     [[nodiscard]] PEERKIT_DECL std::optional<dns_service> service() const noexcept;
     /// Returns the texts of a TXT record.
     [[nodiscard]] PEERKIT_DECL dns_string_reader strings() const noexcept;
-    /// Returns true for an NSEC record (RFC 4034, 4.1) which says that records of this type exist.
-    [[nodiscard]] PEERKIT_DECL bool asserts(dns_type wanted) const noexcept;
-    /// Returns the next name of an NSEC record. In multicast DNS this is the name of the record itself.
-    [[nodiscard]] PEERKIT_DECL std::optional<dns_name_view> next_name() const noexcept;
-    /// Returns the list of types of an NSEC record as it is in the message.
-    [[nodiscard]] PEERKIT_DECL byte_view type_bitmaps() const noexcept;
 
 private:
     friend class dns_message_view;

@@ -34,30 +34,6 @@ PEERKIT_DECL dns_string_reader dns_record::strings() const noexcept {
     return is(dns_type::txt) ? dns_string_reader{data()} : dns_string_reader{};
 }
 
-PEERKIT_DECL bool dns_record::asserts(dns_type wanted) const noexcept {
-    auto const number = static_cast<std::uint16_t>(wanted);
-    byte_reader in{type_bitmaps()};
-    while (in.remaining() != 0) {
-        unsigned const window = in.u8();
-        byte_view const bits = in.short_bytes();
-        std::size_t const octet = (number & 0xffU) / 8U;
-        if (window == number >> 8U && octet < bits.size()) {
-            return (std::to_integer<unsigned>(bits[octet]) & (0x80U >> (number % 8U))) != 0;
-        }
-    }
-    return false;
-}
-
-PEERKIT_DECL std::optional<dns_name_view> dns_record::next_name() const noexcept {
-    if (!is(dns_type::nsec)) return std::nullopt;
-    return *dns_name_view::parse(message_, data_at_);
-}
-
-PEERKIT_DECL byte_view dns_record::type_bitmaps() const noexcept {
-    auto const next = next_name();
-    return next ? data().subspan(next->stored_size()) : byte_view{};
-}
-
 PEERKIT_DECL bool dns_record::is(dns_type one) const noexcept { return type == one && record_class() == dns_class_in; }
 
 PEERKIT_DECL result<std::size_t> dns_record::check_name(std::size_t from, bool more) const noexcept {

@@ -81,10 +81,8 @@ public:
 
     /// Returns true if the names are equal; upper and lower case does not matter.
     [[nodiscard]] friend bool operator==(dns_name_view left, dns_name_view right) noexcept {
-        return left.size_ == right.size_ && same(left.labels(), right.labels(), &same_label);
+        return left.size_ == right.size_ && same(left.labels(), right.labels());
     }
-    /// Returns true if the names are equal, including upper and lower case.
-    [[nodiscard]] PEERKIT_DECL bool identical(dns_name_view other) const noexcept;
     /// Returns true if this name is `parent` with one more label in front, and sets `label` to it.
     [[nodiscard]] PEERKIT_DECL bool is_child_of(dns_name_view parent, std::string_view& label) const noexcept;
 
@@ -97,14 +95,13 @@ private:
     friend class dns_name;
     dns_name_view(byte_view message, std::size_t offset) noexcept : message_{message}, offset_{offset} {}
 
-    template <typename Same>
-    [[nodiscard]] static bool same(dns_label_reader left, dns_label_reader right, Same same_one) noexcept {
+    [[nodiscard]] static bool same(dns_label_reader left, dns_label_reader right) noexcept {
         std::string_view a, b;
         for (;;) {
             bool const more = left.next(a);
             if (more != right.next(b)) return false;
             if (!more) return true;
-            if (!same_one(a, b)) return false;
+            if (!same_label(a, b)) return false;
         }
     }
 

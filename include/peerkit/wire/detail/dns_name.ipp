@@ -51,16 +51,11 @@ PEERKIT_DECL result<dns_name_view> dns_name_view::parse(byte_view message, std::
     return made;
 }
 
-PEERKIT_DECL bool dns_name_view::identical(dns_name_view other) const noexcept {
-    return size_ == other.size_ &&
-           same(labels(), other.labels(), [](std::string_view a, std::string_view b) noexcept { return a == b; });
-}
-
 PEERKIT_DECL bool dns_name_view::is_child_of(dns_name_view parent, std::string_view& label) const noexcept {
     dns_label_reader rest = labels();
     std::string_view first;
     if (!rest.next(first) || size_ != parent.size_ + 1 + first.size()) return false;
-    if (!same(rest, parent.labels(), &same_label)) return false;
+    if (!same(rest, parent.labels())) return false;
     label = first;
     return true;
 }

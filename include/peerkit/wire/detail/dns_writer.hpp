@@ -76,14 +76,9 @@ public:
     /// `bad_rdata` if `types` is empty, or has a type above 255
     [[nodiscard]] PEERKIT_DECL result<void> only_types(dns_record_head const& head,
                                                        std::span<dns_type const> types) noexcept;
-    /// Writes an NSEC record with the list of types of another one; see `dns_record::type_bitmaps`.
-    [[nodiscard]] PEERKIT_DECL result<void> type_bitmaps(dns_record_head const& head, dns_name_view next,
-                                                         byte_view maps) noexcept;
     /// Writes a record with any data that has no names in it. The data is not checked. For TXT, each text has its
     /// length in front.
     [[nodiscard]] PEERKIT_DECL result<void> raw(dns_record_head const& head, dns_type type, byte_view data) noexcept;
-    /// Writes a record of another message. Its names are compressed for this message.
-    [[nodiscard]] PEERKIT_DECL result<void> copy(dns_record const& from) noexcept;
 
     /// Sets the flag which says that the message is incomplete.
     PEERKIT_DECL void set_truncated() noexcept;

@@ -57,27 +57,15 @@ PEERKIT_DECL result<void> dns_writer::only_types(dns_record_head const& head,
     }
     if (octets == 0) return fail(wire_error::bad_rdata, 0, "types");
     bitmap[1] = static_cast<std::byte>(octets);
-    return type_bitmaps(head, head.name, byte_view{bitmap}.first(2 + octets));
-}
-
-PEERKIT_DECL result<void> dns_writer::type_bitmaps(dns_record_head const& head, dns_name_view next,
-                                                   byte_view maps) noexcept {
-    return record(head, dns_type::nsec, next.size() + maps.size(), [&](byte_writer& to) {
-        put_name(to, next, true);
+    byte_view const maps = byte_view{bitmap}.first(2 + octets);
+    return record(head, dns_type::nsec, head.name.size() + maps.size(), [&](byte_writer& to) {
+        put_name(to, head.name, true);
         to.bytes(maps);
     });
 }
 
 PEERKIT_DECL result<void> dns_writer::raw(dns_record_head const& head, dns_type type, byte_view data) noexcept {
     return record(head, type, data.size(), [&](byte_writer& to) { to.bytes(data); });
-}
-
-PEERKIT_DECL result<void> dns_writer::copy(dns_record const& from) noexcept {
-    dns_record_head const head{from.name, from.time_to_live, from.section, from.class_bits};
-    if (auto const target = from.target()) return pointer(head, from.type, *target);
-    if (auto const is = from.service()) return service(head, *is);
-    if (auto const next = from.next_name()) return type_bitmaps(head, *next, from.type_bitmaps());
-    return raw(head, from.type, from.data());
 }
 
 PEERKIT_DECL void dns_writer::set_truncated() noexcept {

@@ -225,23 +225,13 @@ TEST_CASE("a text record of the largest size is read without copying it") {
     CHECK(count == 255);
 }
 
-TEST_CASE("an NSEC record tells which types there are") {
-    dns_record const r = only(answer("002f", "00 00 04 40000008 01 01 80"));
-    CHECK(r.asserts(dns_type::a));
-    CHECK(r.asserts(dns_type::aaaa));
-    CHECK_FALSE(r.asserts(dns_type::txt));
-    CHECK_FALSE(r.asserts(dns_type::srv));
-    CHECK(r.asserts(static_cast<dns_type>(256)));
-    CHECK_FALSE(r.asserts(static_cast<dns_type>(257)));
-    CHECK_FALSE(r.asserts(static_cast<dns_type>(512)));
-    CHECK(r.next_name()->is_root());
-    CHECK(r.type_bitmaps().size() == 9);
+TEST_CASE("an NSEC record is refused unless its type bitmaps are complete and in order") {
+    CHECK(only(answer("002f", "00 00 04 40000008 01 01 80")).type == dns_type::nsec);
     refused(answer("002f", "00 00"), wire_error::bad_rdata, 25);
     refused(answer("002f", "00 00 00"), wire_error::bad_rdata, 26);
     refused(answer("002f", "00 00 05 40"), wire_error::bad_rdata, 26);
     refused(answer("002f", "00 01 01 40 01 01 40"), wire_error::bad_rdata, 30);
     refused(answer("002f", "00 01 01 40 00 01 40"), wire_error::bad_rdata, 30);
-    CHECK_FALSE(only(answer("0001", "0a000001")).asserts(dns_type::a));
 }
 
 TEST_CASE("types and classes this codec does not know are passed over whatever their data is") {

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include <support/dns_records.hpp>
+
 using peerkit::byte_view;
 using namespace peerkit::wire;
 
@@ -118,8 +120,6 @@ TEST_CASE("a name takes at most 255 octets, pointers counted for what they stand
 
 TEST_CASE("names are compared without case, octet for octet otherwise") {
     CHECK(name("Node.LOCAL") == name("node.local."));
-    CHECK_FALSE(name("Node.local").view().identical(name("node.local")));
-    CHECK(name("node.local").view().identical(name("node.local")));
     CHECK_FALSE(name("node.local") == name("node.local.org"));
     CHECK_FALSE(name("a.b") == name("a\\.b"));
     CHECK_FALSE(name("ab.c") == name("a.bc"));
@@ -148,7 +148,7 @@ TEST_CASE("text and names turn into each other, whatever octets the labels hold"
     std::string every;
     for (int i = 0; i < 63; ++i) every.push_back(static_cast<char>(i * 4 + 3));
     auto const strange = dns_name::join(every, name("local")).value();
-    CHECK(dns_name::parse(strange.to_string()).value().view().identical(strange));
+    CHECK(tests::identical(dns_name::parse(strange.to_string()).value(), strange));
     CHECK(name("a\\.b\\\\.c").to_string() == "a\\.b\\\\.c");
     CHECK(name("a\\032b.c").to_string() == "a\\032b.c");
     CHECK(name("\\097\\b.c").to_string() == "ab.c");

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include <support/dns_records.hpp>
+
 using peerkit::byte_span;
 using peerkit::byte_view;
 using peerkit::ip_address;
@@ -56,14 +58,14 @@ TEST_CASE("a message is read as it was written") {
     auto records = m->records();
     dns_record r;
     REQUIRE(records.next(r));
-    CHECK(r.target()->identical(instance));
+    CHECK(tests::identical(*r.target(), instance));
     CHECK(r.time_to_live == 4500);
     CHECK(r.class_bits == dns_class_in);
     REQUIRE(records.next(r));
     CHECK(r.service()->priority == 1);
     CHECK(r.service()->weight == 2);
     CHECK(r.service()->port == 9000);
-    CHECK(r.service()->target.identical(host));
+    CHECK(tests::identical(r.service()->target, host));
     CHECK(r.flushes_cache());
     REQUIRE(records.next(r));
     auto strings = r.strings();
@@ -74,10 +76,11 @@ TEST_CASE("a message is read as it was written") {
     REQUIRE(records.next(r));
     CHECK(r.address().to_string() == "2001:db8::7");
     REQUIRE(records.next(r));
-    CHECK(r.asserts(dns_type::a));
-    CHECK(r.asserts(dns_type::aaaa));
-    CHECK_FALSE(r.asserts(dns_type::txt));
-    CHECK(*r.next_name() == host);
+    auto const nsec = tests::nsec_of(*m, r).value();
+    CHECK(nsec.asserts(dns_type::a));
+    CHECK(nsec.asserts(dns_type::aaaa));
+    CHECK_FALSE(nsec.asserts(dns_type::txt));
+    CHECK(nsec.next_name == host);
     CHECK(r.section == dns_section::additional);
     CHECK_FALSE(records.next(r));
 }
@@ -259,17 +262,4 @@ TEST_CASE("a message can say that more follows") {
     dns_writer none{byte_span{room}.first(11), {}};
     none.set_truncated();
     CHECK(none.written().empty());
-}
-
-TEST_CASE("records of another message are copied with their names made whole") {
-    std::array<std::byte, 512> room, other;
-    dns_writer out{room, {}};
-    write_all(out);
-    auto const m = dns_message_view::parse(out.written()).value();
-    dns_writer copy{other, m.header()};
-    auto questions = m.questions();
-    for (dns_question q; questions.next(q);) REQUIRE(copy.question(q.name, q.type, q.class_bits));
-    auto records = m.records();
-    for (dns_record r; records.next(r);) REQUIRE(copy.copy(r));
-    CHECK(peerkit::equal(copy.written(), out.written()));
 }
