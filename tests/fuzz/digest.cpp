@@ -48,16 +48,13 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
         auto const view = wire::listing_view::parse(body);
         if (!accepted(view, body.size())) return 0;
         wire::listing_writer out{again, view->bits()};
-        std::size_t groups = 0;
         bool cut = false;
         view->for_each([&](wire::listing_view::group const& g) {
-            ++groups;
             std::array<wire::listed, wire::listing_view::most> entries{};
             for (std::size_t i = 0; i < g.size(); ++i) entries[i] = g[i];
             cut = cut || !g.whole();
             require(out.add(g.range(), std::span{entries}.first(g.size())));
         });
-        require(groups == view->size());
         // The mark of a range that was cut is only written for one that is.
         require(out.size() == body.size() && (cut || equal(again, body)));
         return 0;

@@ -126,9 +126,8 @@ static_assert(envelope::before_nonce + 24 == envelope::head);
 ///
 /// @par Example
 /// @code
-/// wire::frame_binding mine; // of the side that opened the stream
-/// auto const first = crypto::seal_frame(sealing, head, network, peer, &mine, buffer, size);
-/// mine = mine.following(first); // for the second frame
+/// wire::frame_binding const first; // of the first frame of the side that opened the stream
+/// log(wire::additional_data{frame, network, peer, false, &first}.bytes().size()); // 91
 /// @endcode
 struct frame_binding {
     static constexpr std::uint8_t dialer = 0;
@@ -137,22 +136,6 @@ struct frame_binding {
     std::array<std::byte, 24> binding{}; ///< nonce of the first frame of the opening side; zeros in that frame itself
     std::uint32_t index = 0;             ///< number of the frame in its direction, from 0
     std::uint8_t direction = dialer;     ///< the side that sends the frame
-
-    /// Returns the binding for the next frame in the same direction. `frame` is the one that this binding was used for.
-    [[nodiscard]] frame_binding following(byte_view frame) const noexcept {
-        frame_binding next{*this};
-        if (direction == dialer && index == 0) copy_bytes(nonce_of(frame), next.binding);
-        ++next.index;
-        return next;
-    }
-    /// Returns the binding for the first frame of the accepting side. `first` is the first frame of the opening side.
-    [[nodiscard]] static frame_binding of_acceptor(byte_view first) noexcept {
-        frame_binding made;
-        copy_bytes(nonce_of(first), made.binding);
-        made.direction = acceptor;
-        return made;
-    }
-    [[nodiscard]] friend constexpr bool operator==(frame_binding const&, frame_binding const&) noexcept = default;
 };
 
 /// The additional data of a frame: what the seal protects besides the packet. Allocates nothing.

@@ -63,8 +63,7 @@ public:
     /// are too short for a record.
     [[nodiscard]] static constexpr std::optional<record_key> peek(byte_view bytes) noexcept {
         if (bytes.size() < layout::min_size) return std::nullopt;
-        record_view const view{bytes};
-        return record_key{view.short_id(), view.incarnation(), view.left()};
+        return record_view{bytes}.key();
     }
 
     /// Returns the bytes of the record.
@@ -99,9 +98,9 @@ public:
         return load_big<std::uint16_t>(data_ + layout::api_port);
     }
     /// Returns the name of the node.
-    [[nodiscard]] std::string_view name() const noexcept { return text_at(layout::name); }
+    [[nodiscard]] std::string_view name() const noexcept { return detail::short_text(data_ + layout::name); }
     /// Returns the version of the program that the node announces; may be empty.
-    [[nodiscard]] std::string_view version() const noexcept { return text_at(version_offset()); }
+    [[nodiscard]] std::string_view version() const noexcept { return detail::short_text(data_ + version_offset()); }
 
     /// Returns the addresses (`typed_address`), the preferred one first.
     [[nodiscard]] constexpr packed_range<detail::packed_address> addresses() const noexcept {
@@ -199,13 +198,6 @@ public:
         }
         return false;
     }
-    /// Returns the service with a name; none if there is no such service.
-    [[nodiscard]] std::optional<service_view> find_service(std::string_view service_name) const noexcept {
-        for (service_view const& s : services()) {
-            if (s.name == service_name) return s;
-        }
-        return std::nullopt;
-    }
 
     /// Returns a copy of the description.
     [[nodiscard]] PEERKIT_DECL description to_description() const;
@@ -224,17 +216,11 @@ private:
     [[nodiscard]] constexpr byte_view at(std::size_t offset, std::size_t count) const noexcept {
         return {data_ + offset, count};
     }
-    [[nodiscard]] constexpr std::size_t length_at(std::size_t offset) const noexcept {
-        return std::to_integer<std::size_t>(data_[offset]);
-    }
-    [[nodiscard]] std::string_view text_at(std::size_t offset) const noexcept {
-        return as_text(at(offset + 1, length_at(offset)));
-    }
     [[nodiscard]] constexpr std::size_t version_offset() const noexcept {
-        return layout::name + 1 + length_at(layout::name);
+        return layout::name + detail::short_size(data_ + layout::name);
     }
     [[nodiscard]] constexpr std::size_t addresses_offset() const noexcept {
-        return version_offset() + 1 + length_at(version_offset());
+        return version_offset() + detail::short_size(data_ + version_offset());
     }
 
     std::byte const* data_ = nullptr;

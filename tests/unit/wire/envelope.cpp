@@ -132,32 +132,6 @@ TEST_CASE("additional data is the head before the nonce, the network, the receiv
           front + to_hex(network.bytes) + to_hex(receiver.bytes) + to_hex(binding.binding) + "01020304" + "01");
 }
 
-TEST_CASE("a binding follows its stream") {
-    bytes const first = encoded(some_head());
-    frame_binding const start;
-    CHECK(start.direction == frame_binding::dialer);
-    CHECK(start.index == 0);
-    CHECK(start.binding == std::array<std::byte, 24>{});
-
-    frame_binding const second = start.following(first);
-    CHECK(second.index == 1);
-    CHECK(equal(second.binding, wire::nonce_of(first)));
-    envelope other = some_head();
-    other.counter = 9;
-    frame_binding const third = second.following(encoded(other));
-    CHECK(third.index == 2);
-    CHECK(third.binding == second.binding);
-
-    frame_binding const answer = frame_binding::of_acceptor(first);
-    CHECK(answer.direction == frame_binding::acceptor);
-    CHECK(answer.index == 0);
-    CHECK(answer.binding == second.binding);
-    frame_binding const next = answer.following(encoded(other));
-    CHECK(next.index == 1);
-    CHECK(next.binding == answer.binding);
-    CHECK(next.direction == frame_binding::acceptor);
-}
-
 TEST_CASE("the head of the golden datagram reads as described") {
     auto const e = envelope::decode(tests::vector_of("datagram.txt", "sealed"));
     REQUIRE(e);

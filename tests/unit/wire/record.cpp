@@ -7,6 +7,7 @@
 #include "unit/wire/samples.hpp"
 #include "unit/wire/vectors.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <string>
 #include <vector>
@@ -71,9 +72,9 @@ TEST_CASE("a record gives back what its subject said") {
     CHECK_FALSE(record->gossip_endpoint(2));
     CHECK(record->has_capability("ssd"));
     CHECK_FALSE(record->has_capability("worker"));
-    CHECK(record->find_service("sql") ==
-          wire::service_view{"sql", 5432, "primary", service_health::passing, 1'700'000'000});
-    CHECK_FALSE(record->find_service("sq"));
+    auto const services = record->services();
+    wire::service_view const sql{"sql", 5432, "primary", service_health::passing, 1'700'000'000};
+    CHECK(std::count(services.begin(), services.end(), sql) == 1);
     CHECK(record->has_role("worker"));
     CHECK_FALSE(record->has_role("work"));
     CHECK(record->label_value("rack") == "r17");

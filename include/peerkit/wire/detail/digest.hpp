@@ -105,8 +105,6 @@ public:
 
     /// Bits the ids of one range share.
     [[nodiscard]] unsigned bits() const noexcept { return std::to_integer<unsigned>(body_[0]); }
-    /// Ranges.
-    [[nodiscard]] std::size_t size() const noexcept { return count_; }
     /// Calls `f(group)` for each range, ascending.
     template <typename F>
     void for_each(F&& f) const {
@@ -121,7 +119,6 @@ private:
     explicit listing_view(byte_view body) noexcept : body_{body} {}
 
     byte_view body_;
-    std::size_t count_ = 0;
 };
 
 /// Content of `pull`: members whose records the sender needs.

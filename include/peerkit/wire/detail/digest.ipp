@@ -44,7 +44,7 @@ PEERKIT_DECL listed listing_view::group::operator[](std::size_t i) const noexcep
 
 PEERKIT_DECL result<listing_view> listing_view::parse(byte_view body) noexcept {
     if (body.size() < head + group_head) return fail(wire_error::truncated, body.size(), "listing");
-    listing_view view{body};
+    listing_view const view{body};
     if (view.bits() > detail::range_bits_most) return fail(wire_error::bad_length, 0, "bits");
     std::uint64_t next_range = 0;
     for (std::size_t at = head; at != body.size();) {
@@ -66,7 +66,6 @@ PEERKIT_DECL result<listing_view> listing_view::parse(byte_view body) noexcept {
                 return fail(wire_error::reserved_incarnation, where + 8, "incarnation");
         }
         at += group_head + g.size() * entry_size;
-        ++view.count_;
     }
     return view;
 }

@@ -117,7 +117,6 @@ TEST_CASE("a listing comes back as it was written, empty ranges too") {
     auto const view = listing_view::parse(body);
     REQUIRE(view);
     CHECK(view->bits() == 8);
-    REQUIRE(view->size() == 3);
     std::size_t at = 0;
     view->for_each([&](listing_view::group const& g) {
         CHECK(g.whole());
