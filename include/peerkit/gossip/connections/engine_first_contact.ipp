@@ -232,7 +232,7 @@ PEERKIT_DECL void engine_core::send_hello_ack(std::uint64_t nonce, slot subject,
                                               std::size_t received) {
     if (table_[subject].record_bytes().size() + 2 * wire::message_head + 20 + detail::transport::overhead > received)
         return;
-    transport_.send_unpaired(*this, to, limits::packet, [&](wire::packet_writer& packet) {
+    transport_.send_unpaired(*this, to, [&](wire::packet_writer& packet) {
         packet.ack(nonce, incarnation_, ring_.epoch());
         packet.announce(table_[subject].record_bytes());
     });

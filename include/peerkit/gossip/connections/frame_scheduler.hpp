@@ -65,8 +65,7 @@ public:
         std::size_t const size = may_split ? std::min(rest.size(), max_size) : rest.size();
         bool const is_last = size == rest.size();
         if (is_last && message.sent == 0) {
-            byte_view const body = rest.subspan(wire::message_head);
-            copy_bytes(body, packet.body(static_cast<wire::message_type>(rest[0]), body.size()));
+            packet.copy(static_cast<wire::message_type>(rest[0]), rest.subspan(wire::message_head));
         } else {
             byte_span const body = packet.body(wire::message_type::fragment, 1 + size);
             body[0] = static_cast<std::byte>(turn_) | (is_last ? last_fragment_flag : std::byte{});

@@ -46,7 +46,6 @@ public:
     /// @{
     static constexpr std::size_t initial_window = 10 * min_frame;
     static constexpr std::size_t min_window = 2 * min_frame;
-    static constexpr std::size_t max_window = send_window::max_size;
     /// @}
     /// The most that one `choose` releases, because encrypting a whole window would stall the event loop.
     static constexpr std::size_t max_burst = std::size_t{512} << 10U;

@@ -41,7 +41,7 @@ PEERKIT_DECL bool tcp_fallback::send(context node, ip_endpoint const& to, slot r
     std::array<std::byte, limits::datagram> copy; // the frame is built where the datagram is now
     copy_bytes(datagram, copy);
     node.transport().send_frame(node, carrier, [&](wire::packet_writer& packet) {
-        copy_bytes(byte_view{copy}.first(datagram.size()), packet.body(wire::message_type::tunnelled, datagram.size()));
+        packet.copy(wire::message_type::tunnelled, byte_view{copy}.first(datagram.size()));
     });
     return true;
 }

@@ -71,8 +71,8 @@ public:
     }
     /// Sends under the network key alone. The sender is unauthenticated, so the receiver trusts only signed content.
     template <typename Fill>
-    void send_unpaired(context node, ip_endpoint const& to, std::size_t limit, Fill&& fill) {
-        draft datagram = begin_datagram(node, to, false, limit);
+    void send_unpaired(context node, ip_endpoint const& to, Fill&& fill) {
+        draft datagram = begin_datagram(node, to, false, limits::packet);
         fill(datagram.packet);
         if (!datagram.packet.empty()) finish_unpaired(node, to, next_envelope(node), datagram);
     }

@@ -325,7 +325,7 @@ PEERKIT_DECL void digest_sync::send_entries(context node, byte_view body, std::u
             if (first && sends_record && packet.remaining() >= updates::member_size(node, at))
                 node.updates().write_member(node, at, packet);
             if (first && sends_marks) node.entries().write_marks(node, at, false, to.salt, packet);
-            for (; more && entries::write(store[next].bytes(), packet); more = next_missing())
+            for (; more && packet.copy(wire::message_type::entry, store[next].bytes()); more = next_missing())
                 ++node.counters().entries_repaired;
         });
         if (!sent) return;

@@ -12,7 +12,6 @@
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/members/entry_store.hpp>
-#include <peerkit/gossip/members/eviction.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/wire/detail/entry.hpp>
 #include <peerkit/wire/detail/message.hpp>
@@ -58,8 +57,6 @@ public:
 
     /// Fills the rest of a packet with entries that are below their retransmit limit.
     PEERKIT_DECL void piggyback(context node, wire::packet_writer& packet);
-    /// Writes one entry. Returns false if it does not fit.
-    PEERKIT_DECL static bool write(byte_view bytes, wire::packet_writer& packet) noexcept;
     /// Writes a member's *marks*: a salted hash of each of its entries. `wants_reply` requests the receiver's marks.
     PEERKIT_DECL void write_marks(context node, slot at, bool wants_reply, std::uint64_t salt,
                                   wire::packet_writer& packet);

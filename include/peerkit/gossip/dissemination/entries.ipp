@@ -206,16 +206,10 @@ PEERKIT_DECL void entries::notify_change(context node, wire::entry_view const& e
     node.out().notify(change);
 }
 
-PEERKIT_DECL bool entries::write(byte_view bytes, wire::packet_writer& packet) noexcept {
-    byte_span const body = packet.body(wire::message_type::entry, bytes.size());
-    if (body.empty()) return false;
-    copy_bytes(bytes, body);
-    return true;
-}
-
 PEERKIT_DECL void entries::piggyback(context node, wire::packet_writer& packet) {
     if (store_.queued() == 0) return;
-    store_.fill(node.updates().retransmit_limit(node), [&](byte_view bytes) { return write(bytes, packet); });
+    store_.fill(node.updates().retransmit_limit(node),
+                [&](byte_view bytes) { return packet.copy(wire::message_type::entry, bytes); });
 }
 
 PEERKIT_DECL std::size_t entries::marks_size(slot at) const noexcept {

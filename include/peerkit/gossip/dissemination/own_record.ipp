@@ -3,7 +3,6 @@
 #ifndef PEERKIT_GOSSIP_DISSEMINATION_OWN_RECORD_IPP
 #define PEERKIT_GOSSIP_DISSEMINATION_OWN_RECORD_IPP
 
-#include <peerkit/core/description.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/dissemination/own_record.hpp>
@@ -116,7 +115,7 @@ PEERKIT_DECL void own_record::on_own_frame(context node, crypto::opened_frame co
         }
         if (m.type != wire::message_type::ping) continue;
         // Let the clone detect us too. There is no pair key for our own identity.
-        node.transport().send_unpaired(node, from, limits::packet, [&](wire::packet_writer& answer) {
+        node.transport().send_unpaired(node, from, [&](wire::packet_writer& answer) {
             answer.ack(m.nonce, node.self().incarnation(), node.ring().epoch());
         });
         break;
@@ -133,7 +132,7 @@ PEERKIT_DECL void own_record::tick(context node) {
             yield_until_ = now + yield_time;
         clone_.ask(node.draw() | 1U, now);
         if (!node.paths().may_contact(clone_.where())) return;
-        return node.transport().send_unpaired(node, clone_.where(), limits::packet, [&](wire::packet_writer& packet) {
+        return node.transport().send_unpaired(node, clone_.where(), [&](wire::packet_writer& packet) {
             packet.ping(clone_.nonce(), node.self().incarnation(), node.ring().epoch());
         });
     }

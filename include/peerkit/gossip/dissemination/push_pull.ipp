@@ -106,8 +106,9 @@ PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint
                 is_row_split = false;
                 for (auto next = store.next(at, last_entry); next != store_type::none && !is_row_split;
                      next = store.next(at, last_entry)) {
-                    is_row_split = !store[next].erased() && (++signatures > signatures_per_frame ||
-                                                             !node.entries().write(store[next].bytes(), packet));
+                    is_row_split =
+                        !store[next].erased() && (++signatures > signatures_per_frame ||
+                                                  !packet.copy(wire::message_type::entry, store[next].bytes()));
                     if (!is_row_split) last_entry = next;
                 }
                 if (is_row_split) return; // the next frame resumes after `last_entry`

@@ -138,7 +138,7 @@ PEERKIT_DECL membership::slot broadcasts::random_target(context node, std::array
 }
 
 PEERKIT_DECL void broadcasts::fill(context node, slot to, wire::packet_writer& packet) {
-    store_.fill(transmit_limit(node), 1, [&](message_store::entry const& entry, byte_view) {
+    store_.fill(transmit_limit(node), [&](message_store::entry const& entry) {
         if (entry.origin == node.table()[to].key) return true; // counts as sent: the origin has it
         if (!entry.large) return write_broadcast(node, to, entry, packet);
         wire::broadcast_range const offered{entry.origin, entry.session, entry.sequence, 1, true}; // lazy push only

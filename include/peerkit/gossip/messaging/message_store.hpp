@@ -90,17 +90,17 @@ public:
     /// Forgets what was said at `before` or earlier, unless something newer came in ahead of it.
     PEERKIT_DECL void expire(time_point before) noexcept;
 
-    /// Offers what was told less than `limit` times to `write(entry const&, byte_view) -> bool`, least told first and
-    /// the oldest of those; what it takes counts as told `times` more. Gives up after a few that do not fit.
+    /// Offers what was told less than `limit` times to `write(entry const&) -> bool`, least told first and
+    /// the oldest of those; what it takes counts as told once more. Gives up after a few that do not fit.
     template <typename Write>
-    std::size_t fill(unsigned limit, unsigned times, Write&& write) {
+    std::size_t fill(unsigned limit, Write&& write) {
         std::array<std::size_t, most_per_packet> taken{};
         std::size_t count = 0, misses = 0;
         unsigned level = lowest(limit, 0);
         while (level < limit && count < taken.size() && misses < patience) {
             for (std::size_t i = first_; i < entries_.size() && count < taken.size() && misses < patience; ++i) {
                 if (entries_[i].told != level) continue;
-                if (write(std::as_const(entries_[i]), bytes_of(entries_[i])))
+                if (write(std::as_const(entries_[i])))
                     taken[count++] = i;
                 else
                     ++misses;
@@ -110,7 +110,7 @@ public:
         // Only now, so that nothing is offered twice for one packet.
         for (std::size_t i = 0; i < count; ++i) {
             entry& e = entries_[taken[i]];
-            e.told = static_cast<std::uint8_t>(std::min<unsigned>(e.told + times, max_told));
+            e.told = static_cast<std::uint8_t>(std::min<unsigned>(e.told + 1U, max_told));
             e.spread = e.spread || e.told >= limit;
             e.known = e.known || !e.large; // of what is large only the name was told
         }

@@ -6,8 +6,6 @@
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/messaging/request_server.hpp>
 
-#include <algorithm>
-
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 

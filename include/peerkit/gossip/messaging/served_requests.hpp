@@ -30,8 +30,7 @@ struct served_request {
     short_id from{};
     std::uint64_t id = 0;  ///< by the sender's count
     request_id handle{};   ///< by this node's; zero: the place is free
-    bool waiting = false;  ///< for the host's answer
-    bool held = false;     ///< it must be remembered
+    bool waiting = false;  ///< for the host's answer, so it must be remembered
     bool confirms = false; ///< a reliable message: confirmed unless the host refuses it
     bool is_bulk = false;  ///< the sender waits for as long as bytes keep arriving
     bool told = false;     ///< the sender knows that this node has it
@@ -155,7 +154,7 @@ private:
     [[nodiscard]] PEERKIT_DECL std::uint16_t place_of(served_request const& of) const noexcept;
     /// Its sender may ask for the answer again, but not have the request handled again.
     [[nodiscard]] PEERKIT_DECL static bool yields(served_request const& of) noexcept;
-    PEERKIT_DECL void hold(request_source& by, served_request& of, bool held) noexcept;
+    PEERKIT_DECL void set_waiting(request_source& by, served_request& of, bool waiting) noexcept;
     PEERKIT_DECL void keep(request_source& by, served_request& of, byte_view answer);
     PEERKIT_DECL void release(request_source& by, served_request& of) noexcept;
     PEERKIT_DECL void release_all(request_source& by) noexcept;

@@ -75,20 +75,18 @@ PEERKIT_DECL served_request* served_requests::add(request_source& by, std::uint6
     made.from = by.key;
     made.id = id;
     made.handle = request_id{++last_ << 16U | place};
-    made.waiting = true;
     made.until = until;
     by.places.set(id, static_cast<detail::number_window::value>(place + 2));
-    hold(by, made, true);
+    set_waiting(by, made, true);
     first_until_ = std::min(first_until_, until);
     return &made;
 }
 
 PEERKIT_DECL void served_requests::answered(served_request& of, wire::response_status status, byte_view answer) {
     request_source& by = sources_.at(of.from);
-    of.waiting = false;
     of.status = status;
     keep(by, of, answer);
-    hold(by, of, false);
+    set_waiting(by, of, false);
     make_ready(by, of);
 }
 
@@ -185,17 +183,17 @@ PEERKIT_DECL int served_requests::check_invariants() const noexcept {
     std::size_t held = 0, kept = 0, unsent = 0;
     for (served_request const& e : entries_) {
         if (e.handle == request_id{}) continue;
-        held += e.held ? 1U : 0U;
+        held += e.waiting ? 1U : 0U;
         kept += e.answer.size();
         unsent += e.unsent ? e.answer.size() : 0U;
     }
     return held == held_ && kept == bytes_ && unsent == unsent_bytes_ ? 0 : 67;
 }
 
-PEERKIT_DECL void served_requests::hold(request_source& by, served_request& of, bool held) noexcept {
-    if (std::exchange(of.held, held) == held) return;
-    held ? ++held_ : --held_;
-    held ? ++by.held : --by.held;
+PEERKIT_DECL void served_requests::set_waiting(request_source& by, served_request& of, bool waiting) noexcept {
+    if (std::exchange(of.waiting, waiting) == waiting) return;
+    waiting ? ++held_ : --held_;
+    waiting ? ++by.held : --by.held;
 }
 
 /// Replaces the answer that is kept.
@@ -212,11 +210,11 @@ PEERKIT_DECL void served_requests::release(request_source& by, served_request& o
     if (of.ready) std::erase(by.ready, place_of(of));
     if (of.queued) std::erase(by.queued, place_of(of));
     set_queued(by, of, false);
-    hold(by, of, false);
+    set_waiting(by, of, false);
     keep(by, of, {});
     by.unread -= of.size;
     of.handle = request_id{};
-    of.waiting = of.ready = of.owed = false;
+    of.ready = of.owed = false;
     free_.push_back(place_of(of));
 }
 
@@ -258,7 +256,7 @@ PEERKIT_DECL std::uint16_t served_requests::place_of(served_request const& of) c
 }
 
 PEERKIT_DECL bool served_requests::yields(served_request const& of) noexcept {
-    return of.handle != request_id{} && !of.held && !of.ready && !of.queued;
+    return of.handle != request_id{} && !of.waiting && !of.ready && !of.queued;
 }
 
 } // namespace gossip

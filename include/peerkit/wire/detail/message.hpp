@@ -548,6 +548,12 @@ public:
         std::byte* const at = open(type, size);
         return at == nullptr ? byte_span{} : byte_span{at, size};
     }
+    /// Writes a message whose body is already encoded, and is not empty.
+    bool copy(message_type type, byte_view body) noexcept {
+        std::byte* const at = open(type, body.size());
+        if (at != nullptr) std::memcpy(at, body.data(), body.size());
+        return at != nullptr;
+    }
     /// Writes a `digest` message.
     bool digest(digest_kind kind, std::uint32_t members, std::uint64_t sum, std::uint64_t salt = 0) noexcept {
         return put<message_type::digest>(kind, members, sum, salt);
@@ -594,11 +600,6 @@ private:
         if (at == nullptr) return false;
         ((store_big(at, static_cast<detail::sent_as<Fields>>(fields)), at += sizeof(Fields)), ...);
         return true;
-    }
-    bool copy(message_type type, byte_view body) noexcept {
-        std::byte* const at = open(type, body.size());
-        if (at != nullptr) std::memcpy(at, body.data(), body.size());
-        return at != nullptr;
     }
 
     byte_span room_;

@@ -85,10 +85,10 @@ TEST_CASE("the window grows to its maximum while reports are prompt, and shrinks
         }
         return count;
     };
-    CHECK(after_rounds_of(100ms) == stream_flow::max_window / large + 1);
+    CHECK(after_rounds_of(100ms) == gossip::detail::send_window::max_size / large + 1);
     for (std::uint64_t total = c.flow.acked() + large; total <= c.written; total += large)
         c.flow.on_report(total, c.now += 100ms); // far slower than before
-    CHECK(c.write_all_that_fit() < stream_flow::max_window / large / 4);
+    CHECK(c.write_all_that_fit() < gossip::detail::send_window::max_size / large / 4);
 }
 
 TEST_CASE("small items overtake queued large ones") {

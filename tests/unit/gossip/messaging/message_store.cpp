@@ -35,9 +35,10 @@ bool push(message_store& store, byte_view what, time_point now = {}) {
 bool push_untold(message_store& store, byte_view what) {
     return store.push(*wire::broadcast_view::parse(what), {}, {}, {}, 1);
 }
-std::vector<std::uint64_t> told(message_store& store, unsigned limit, unsigned times, std::size_t room) {
+std::vector<std::uint64_t> told(message_store& store, unsigned limit, std::size_t room) {
     std::vector<std::uint64_t> sequences;
-    store.fill(limit, times, [&](message_store::entry const& e, byte_view held) {
+    store.fill(limit, [&](message_store::entry const& e) {
+        byte_view const held = store.bytes_of(e);
         if (held.size() > room) return false;
         room -= held.size();
         sequences.push_back(e.sequence);
@@ -77,7 +78,7 @@ TEST_CASE("a full store works without allocating") {
     std::uint64_t const before = tests::allocations::count();
     for (int i = 0; i < 2000; ++i) {
         (void)push(store, one);
-        (void)store.fill(3, 1, [](auto const&, byte_view) { return true; });
+        (void)store.fill(3, [](auto const&) { return true; });
     }
     CHECK(tests::allocations::count() == before);
     CHECK(store.size() > 40);
@@ -103,7 +104,7 @@ TEST_CASE("of what is being spread only the largest part makes room, and what ot
         return taken;
     };
     auto const tell_all = [&] {
-        while (store.fill(1, 1, [](auto const&, byte_view) { return true; }) != 0) {}
+        while (store.fill(1, [](auto const&) { return true; }) != 0) {}
     };
     auto const own = [&] {
         std::size_t count = 0;
@@ -178,14 +179,14 @@ TEST_CASE("least told first, the oldest of those, up to the limit") {
     for (std::uint64_t i = 1; i <= 3; ++i) REQUIRE(push(store, made(1, i, 10)));
     std::size_t const two = 2 * wire::broadcast_view::size_of("t", 10);
     CHECK(store.untold());
-    CHECK(told(store, 2, 1, two) == std::vector<std::uint64_t>{1, 2});
-    CHECK(told(store, 2, 1, two) == std::vector<std::uint64_t>{3, 1});
+    CHECK(told(store, 2, two) == std::vector<std::uint64_t>{1, 2});
+    CHECK(told(store, 2, two) == std::vector<std::uint64_t>{3, 1});
     CHECK_FALSE(store.untold());
-    CHECK(told(store, 2, 1, two) == std::vector<std::uint64_t>{2, 3});
+    CHECK(told(store, 2, two) == std::vector<std::uint64_t>{2, 3});
     CHECK_FALSE(store.pending(2));
-    CHECK(told(store, 2, 1, two).empty());
-    CHECK(told(store, 4, 5, 10'000) == std::vector<std::uint64_t>{1, 2, 3});
-    CHECK_FALSE(store.pending(7));
+    CHECK(told(store, 2, two).empty());
+    CHECK(told(store, 3, 10'000) == std::vector<std::uint64_t>{1, 2, 3});
+    CHECK_FALSE(store.pending(3));
     CHECK(store.size() == 3);
 }
 
@@ -193,7 +194,7 @@ TEST_CASE("what does not fit makes room for what does, a few times") {
     message_store store{100'000, self};
     REQUIRE(push(store, made(1, 1, 800)));
     REQUIRE(push(store, made(1, 2, 10)));
-    CHECK(told(store, 1, 1, 200) == std::vector<std::uint64_t>{2});
+    CHECK(told(store, 1, 200) == std::vector<std::uint64_t>{2});
     CHECK(store.untold());
 }
 
@@ -202,7 +203,7 @@ TEST_CASE("hearing it from others counts as having told it, but for what was nev
     REQUIRE(push(store, made(1, 1, 10)));
     store.count(short_id{1}, 1, 1, {});
     CHECK(store.untold());
-    CHECK(told(store, 3, 1, 10'000).size() == 1);
+    CHECK(told(store, 3, 10'000).size() == 1);
     store.count(short_id{1}, 1, 1, {});
     store.count(short_id{1}, 1, 1, {});
     store.count(short_id{1}, 1, 9, {});
@@ -227,7 +228,7 @@ TEST_CASE("a sleep makes older what somebody else has, and nothing else") {
     bytes const of_other = made(1, 1, 10), told_one = made(1000, 1, 10), large = made(1000, 2, 2000),
                 taken = made(1000, 3, 2000), untold = made(1000, 4, 10);
     for (bytes const* const one : {&of_other, &told_one, &large, &taken}) REQUIRE(push_untold(store, *one));
-    REQUIRE(told(store, 1, 1, 10'000).size() == 4);
+    REQUIRE(told(store, 1, 10'000).size() == 4);
     store.release(3, {});
     REQUIRE(push_untold(store, untold));
     store.postpone(seconds{9});
