@@ -51,7 +51,10 @@ TEST_CASE("services carry versions that grow when their entry changes, and a hig
     basic_stage<fake_engine> s{options};
     REQUIRE(s.start());
     auto const announced = [&](char const* name) {
-        return s->find(s->id())->record().find_service(name).value_or(wire::service_view{});
+        description const own = s->find(s->id())->record().to_description();
+        service const* const found = own.find_service(name);
+        REQUIRE(found != nullptr);
+        return *found;
     };
     std::uint32_t const sql = announced("sql").version, http = announced("http").version;
     CHECK(sql > 1'700'000'000);

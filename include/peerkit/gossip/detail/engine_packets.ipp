@@ -382,7 +382,8 @@ PEERKIT_DECL void engine_core::send_reply(packet_notes const& said, reply const&
             updates_.write_member(*this, answer.announces[i], packet);
         for (std::size_t i = 0; i < answer.entry_count; ++i) {
             auto const& store = entries_.store();
-            if (store.holds(answer.entries[i])) (void)entries_.write(store[answer.entries[i]].bytes(), packet);
+            if (store.holds(answer.entries[i]))
+                packet.copy(wire::message_type::entry, store[answer.entries[i]].bytes());
         }
         // As in STUN, tell the sender its source address unless it already announces that as its own.
         if (answer.ack_count != 0 && sender != no_slot && listed.as != announced_as::endpoint)

@@ -299,13 +299,14 @@ TEST_CASE("the golden stream opens frame by frame, in both directions") {
     bytes const begin{std::byte{16}, std::byte{0}, std::byte{1}, std::byte{1}};
     check_golden(sealing, net, acceptor, acceptor, &at, first, begin);
 
-    frame_binding const back_at = frame_binding::of_acceptor(first);
+    copy_bytes(wire::nonce_of(first), at.binding);
+    frame_binding const back_at{.binding = at.binding, .direction = frame_binding::acceptor};
     auto const answer = from_acceptor.next();
     REQUIRE(answer);
     bytes const reply{std::byte{16}, std::byte{0}, std::byte{1}, std::byte{2}};
     check_golden(sealing, net, dialer, dialer, &back_at, bytes(answer->begin(), answer->end()), reply);
 
-    at = at.following(first);
+    ++at.index;
     auto const last = from_dialer.next();
     REQUIRE(last);
     bytes const end{std::byte{17}, std::byte{0}, std::byte{4}, std::byte{0}, std::byte{0}, std::byte{0}, std::byte{0}};

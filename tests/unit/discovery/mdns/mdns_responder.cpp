@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include <support/dns_records.hpp>
+
 using namespace mdns_test;
 using discovery::mdns_publication;
 using wire::dns_section;
@@ -235,9 +237,10 @@ TEST_CASE("what there is not is answered by a list of what there is") {
     wire::dns_record r;
     REQUIRE(records.next(r));
     CHECK(r.name == s.machine);
-    CHECK(r.asserts(dns_type::a));
-    CHECK_FALSE(r.asserts(dns_type::aaaa));
-    CHECK(*r.next_name() == s.machine);
+    auto const nsec = tests::nsec_of(m, r).value();
+    CHECK(nsec.asserts(dns_type::a));
+    CHECK_FALSE(nsec.asserts(dns_type::aaaa));
+    CHECK(nsec.next_name == s.machine);
     CHECK(r.flushes_cache());
     s.ask(query({{s.instance, dns_type::a}}));
     REQUIRE(s.net.log.size() == 2);
