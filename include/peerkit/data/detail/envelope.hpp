@@ -8,6 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -35,7 +36,7 @@ enum class request_kind : std::uint8_t {
     wake_watcher,
     survey,
     forget_replica,
-    ping,
+    ping, ///< tests the path to a map's participant, and has no body
     forward,
     read_ttl,
     expire_key,
@@ -48,9 +49,21 @@ enum class request_kind : std::uint8_t {
 };
 
 [[nodiscard]] inline node_id read_node_id(byte_reader& in) noexcept {
-    node_id id;
-    copy_bytes(in.bytes(id.bytes.size()), id.bytes);
-    return id;
+    return node_id::from_bytes(in.bytes(node_id::size));
+}
+
+/// The first flag is the lowest bit.
+template <std::same_as<bool>... Flags>
+[[nodiscard]] constexpr std::uint8_t pack_flags(Flags... flags) noexcept {
+    unsigned bits = 0, position = 0;
+    ((bits |= (flags ? 1U : 0U) << position++), ...);
+    return static_cast<std::uint8_t>(bits);
+}
+
+template <std::same_as<bool>... Flags>
+constexpr void unpack_flags(unsigned bits, Flags&... flags) noexcept {
+    unsigned position = 0;
+    ((flags = (bits >> position++ & 1U) != 0), ...);
 }
 
 struct request_envelope {
@@ -99,13 +112,7 @@ struct response_envelope {
 
 /// A success with nothing to report.
 struct empty_response {
-    static void write(byte_sink&) noexcept {}
-};
-
-/// Tests the path to a map's participant. It has no body.
-struct ping_request {
-    static constexpr request_kind kind = request_kind::ping;
-
+    [[nodiscard]] static constexpr std::size_t size() noexcept { return 0; }
     static void write(byte_sink&) noexcept {}
 };
 

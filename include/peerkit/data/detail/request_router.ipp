@@ -99,7 +99,7 @@ PEERKIT_DECL void request_router::ping(node_id const& peer, std::optional<detour
     auto const target = peers.find(peer);
     if (target == peers.end()) return done(false);
     byte_sink payload;
-    wire::detail::request_envelope{wire::detail::ping_request::kind, target->second}.write(payload);
+    wire::detail::request_envelope{wire::detail::request_kind::ping, target->second}.write(payload);
     transmit(peer, route, payload.take(), ping_timeout,
              [is_direct = !route, done = std::move(done)](result<bytes> const& outcome) {
                  // Any direct response proves the link, whereas a rejection on a detour may be the third participant's.

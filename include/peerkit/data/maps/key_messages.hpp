@@ -132,21 +132,6 @@ struct write_key_request {
     }
 };
 
-/// Carries a write from the primary to another owner.
-struct replicate_record_request {
-    static constexpr request_kind kind = request_kind::replicate_record;
-
-    map_record record{};
-
-    void write(byte_sink& out) const { record.write(out); }
-    [[nodiscard]] PEERKIT_DECL static std::optional<replicate_record_request> parse(byte_view bytes) noexcept;
-};
-
-/// The result of a successful `write_key` or `replicate_record` call.
-struct stored_response : empty_response {
-    [[nodiscard]] static constexpr std::size_t size() noexcept { return 0; }
-};
-
 /// The result of a `write_key` call that sets a counter's total. It has no version if the base was erased.
 struct total_response {
     std::optional<total_version> stored{};

@@ -12,10 +12,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace wire::detail {
 
-namespace write_key_flags {
-inline constexpr unsigned erase = 1, allow_fewer = 2, counter = 4, ephemeral = 8, has_base = 16;
-} // namespace write_key_flags
-
 PEERKIT_DECL std::optional<call_batch_request> call_batch_request::parse(byte_view bytes) noexcept {
     byte_reader in{bytes};
     call_batch_request batch{0, bytes};
@@ -76,11 +72,8 @@ PEERKIT_DECL void total_version::write(byte_sink& out) const {
 }
 
 PEERKIT_DECL void write_key_request::write(byte_sink& out, std::string_view value_prefix) const {
-    namespace flag = write_key_flags;
     out.u64(expected_arrival);
-    out.u8(static_cast<std::uint8_t>((is_erase ? flag::erase : 0) | (allow_fewer ? flag::allow_fewer : 0) |
-                                     (key.is_counter ? flag::counter : 0) | (is_ephemeral ? flag::ephemeral : 0) |
-                                     (base ? flag::has_base : 0)));
+    out.u8(pack_flags(is_erase, allow_fewer, key.is_counter, is_ephemeral, base.has_value()));
     out.varint(static_cast<std::uint64_t>(ttl.count()));
     out.text(key.text);
     out.varint(value_prefix.size() + value.size());
@@ -90,28 +83,19 @@ PEERKIT_DECL void write_key_request::write(byte_sink& out, std::string_view valu
 }
 
 PEERKIT_DECL std::optional<write_key_request> write_key_request::parse(byte_view bytes) noexcept {
-    namespace flag = write_key_flags;
     byte_reader in{bytes};
     write_key_request request{in.u64()};
-    unsigned const flags = in.u8();
-    request.is_erase = (flags & flag::erase) != 0;
-    request.is_ephemeral = (flags & flag::ephemeral) != 0;
-    request.allow_fewer = (flags & flag::allow_fewer) != 0;
+    bool has_base = false;
+    unpack_flags(in.u8(), request.is_erase, request.allow_fewer, request.key.is_counter, request.is_ephemeral,
+                 has_base);
     request.ttl = duration{static_cast<std::int64_t>(read_varint(in))};
-    request.key = {read_text(in), (flags & flag::counter) != 0};
+    request.key.text = read_text(in);
     request.value = read_text(in);
-    if ((flags & flag::has_base) != 0) request.base = total_version::read(in);
+    if (has_base) request.base = total_version::read(in);
 
     map_record const proposal{.key = request.key, .value = request.value, .is_ephemeral = request.is_ephemeral};
     if (!in || !proposal.is_valid() || request.ttl < duration::zero()) return std::nullopt;
     return request;
-}
-
-PEERKIT_DECL std::optional<replicate_record_request> replicate_record_request::parse(byte_view bytes) noexcept {
-    byte_reader in{bytes};
-    auto const parsed = map_record::read(in);
-    if (!parsed) return std::nullopt;
-    return replicate_record_request{*parsed};
 }
 
 PEERKIT_DECL void total_response::write(byte_sink& out) const {

@@ -3,16 +3,13 @@
 #ifndef PEERKIT_DATA_MAPS_MAP_RECORD_IPP
 #define PEERKIT_DATA_MAPS_MAP_RECORD_IPP
 
+#include <peerkit/data/detail/envelope.hpp>
 #include <peerkit/data/maps/map_record.hpp>
 
 #include <algorithm>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace wire::detail {
-
-namespace map_record_flags {
-inline constexpr unsigned tombstone = 1, ephemeral = 2, counter = 4, has_deadline = 8, all = 15;
-} // namespace map_record_flags
 
 PEERKIT_DECL bool map_key::is_valid() const noexcept {
     std::size_t const overhead = is_counter ? counter_overhead : 0;
@@ -27,10 +24,8 @@ PEERKIT_DECL bool map_record::is_valid() const noexcept {
 }
 
 PEERKIT_DECL void map_record::write(byte_sink& out) const {
-    namespace flag = map_record_flags;
     bool const expires = deadline != 0 && !is_tombstone;
-    out.u8(static_cast<std::uint8_t>((is_tombstone ? flag::tombstone : 0) | (is_ephemeral ? flag::ephemeral : 0) |
-                                     (key.is_counter ? flag::counter : 0) | (expires ? flag::has_deadline : 0)));
+    out.u8(pack_flags(is_tombstone, is_ephemeral, key.is_counter, expires));
     out.u64(timestamp);
     out.u64(writer);
     out.varint(sequence);
@@ -40,23 +35,23 @@ PEERKIT_DECL void map_record::write(byte_sink& out) const {
 }
 
 PEERKIT_DECL std::optional<map_record> map_record::read(byte_reader& in) noexcept {
-    namespace flag = map_record_flags;
     map_record parsed;
+    constexpr unsigned known_flags = 0b1111;
     unsigned const flags = in.u8();
-    parsed.is_tombstone = (flags & flag::tombstone) != 0;
-    parsed.is_ephemeral = (flags & flag::ephemeral) != 0;
+    bool expires = false;
+    unpack_flags(flags, parsed.is_tombstone, parsed.is_ephemeral, parsed.key.is_counter, expires);
     parsed.timestamp = in.u64();
     parsed.writer = in.u64();
     parsed.sequence = read_varint(in);
-    if ((flags & flag::has_deadline) != 0) parsed.deadline = in.u64();
-    parsed.key = {read_text(in), (flags & flag::counter) != 0};
+    if (expires) parsed.deadline = in.u64();
+    parsed.key.text = read_text(in);
     parsed.value = read_text(in);
 
     // Replicas increment these fields, so leave room below the point where they would wrap.
     constexpr std::uint64_t limit = std::uint64_t{1} << 62U;
     bool const in_range =
         parsed.sequence != 0 && std::max({parsed.sequence, parsed.timestamp, parsed.deadline}) < limit;
-    if (!in || flags > flag::all || !parsed.is_valid() || !in_range) return std::nullopt;
+    if (!in || flags > known_flags || !parsed.is_valid() || !in_range) return std::nullopt;
     return parsed;
 }
 

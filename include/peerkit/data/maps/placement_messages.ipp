@@ -5,41 +5,8 @@
 
 #include <peerkit/data/maps/placement_messages.hpp>
 
-#include <initializer_list>
-
 PEERKIT_BEGIN_NAMESPACE
 namespace wire::detail {
-
-/// The first flag is the lowest bit.
-[[nodiscard]] inline std::uint8_t pack_flags(std::initializer_list<bool> flags) noexcept {
-    unsigned bits = 0, position = 0;
-    for (bool const flag : flags) bits |= (flag ? 1U : 0U) << position++;
-    return static_cast<std::uint8_t>(bits);
-}
-
-inline void unpack_flags(unsigned bits, std::initializer_list<bool*> flags) noexcept {
-    for (bool* const flag : flags) {
-        *flag = (bits & 1U) != 0;
-        bits >>= 1U;
-    }
-}
-
-inline void write_fingerprints(byte_sink& out, std::vector<partition_fingerprint> const& list) {
-    for (auto const& [partition, fingerprint] : list) {
-        out.varint(partition);
-        out.u64(fingerprint);
-    }
-}
-
-/// Consumes the rest of the message. Returns false if it is malformed.
-[[nodiscard]] inline bool read_fingerprints(byte_reader& in, std::vector<partition_fingerprint>& list) {
-    while (in && in.remaining() != 0) {
-        std::uint64_t const partition = read_varint(in);
-        if (partition >= partition_count || list.size() == partition_count) return false;
-        list.push_back({static_cast<std::size_t>(partition), in.u64()});
-    }
-    return static_cast<bool>(in);
-}
 
 PEERKIT_DECL void placement_entry::write(byte_sink& out) const {
     out.u8(static_cast<std::uint8_t>(replication_factor));
@@ -49,7 +16,7 @@ PEERKIT_DECL void placement_entry::write(byte_sink& out) const {
     out.text(zone);
     if (!storage_id) return;
     out.u64(*storage_id);
-    out.u8(pack_flags({fails_on_loss, is_restarting, is_standby}));
+    out.u8(pack_flags(fails_on_loss, is_restarting, is_standby));
     if (!history) return;
     out.u64(*history);
     out.varint(lost_partitions);
@@ -61,7 +28,7 @@ PEERKIT_DECL std::optional<placement_entry> placement_entry::parse(byte_view byt
     placement_entry entry{in.u8(), in.u8(), in.u8(), in.u8() != 0, std::string{read_text(in)}};
     if (in && in.remaining() != 0) {
         entry.storage_id = in.u64();
-        unpack_flags(in.u8(), {&entry.fails_on_loss, &entry.is_restarting, &entry.is_standby});
+        unpack_flags(in.u8(), entry.fails_on_loss, entry.is_restarting, entry.is_standby);
     }
     if (in && in.remaining() != 0) {
         entry.history = in.u64();
@@ -76,20 +43,28 @@ PEERKIT_DECL std::optional<placement_entry> placement_entry::parse(byte_view byt
 PEERKIT_DECL void survey_request::write(byte_sink& out) const {
     out.u64(view);
     out.u64(known_digest);
-    write_fingerprints(out, merged);
+    for (auto const& [partition, fingerprint] : merged) {
+        out.varint(partition);
+        out.u64(fingerprint);
+    }
 }
 
 PEERKIT_DECL std::optional<survey_request> survey_request::parse(byte_view bytes) {
     byte_reader in{bytes};
     survey_request request{in.u64(), in.u64()};
-    if (!read_fingerprints(in, request.merged)) return std::nullopt;
+    while (in && in.remaining() != 0) {
+        std::uint64_t const partition = read_varint(in);
+        if (partition >= partition_count || request.merged.size() == partition_count) return std::nullopt;
+        request.merged.push_back({static_cast<std::size_t>(partition), in.u64()});
+    }
+    if (!in) return std::nullopt;
     return request;
 }
 
 PEERKIT_DECL void survey_response::write(byte_sink& out) const {
     out.u64(clock);
-    out.u8(pack_flags(
-        {report.has_history, report.is_waiting, report.is_receiving, report.has_unavailable, report.is_established}));
+    out.u8(pack_flags(report.has_history, report.is_waiting, report.is_receiving, report.has_unavailable,
+                      report.is_established));
     out.u8(report.absent);
     out.u64(digest);
     for (auto const& [partition, fingerprint, basis] : replicas) {
@@ -103,8 +78,8 @@ PEERKIT_DECL std::optional<survey_response> survey_response::parse(byte_view byt
     byte_reader in{bytes};
     survey_response response{in.u64()};
     node_report& report = response.report;
-    unpack_flags(in.u8(), {&report.has_history, &report.is_waiting, &report.is_receiving, &report.has_unavailable,
-                           &report.is_established});
+    unpack_flags(in.u8(), report.has_history, report.is_waiting, report.is_receiving, report.has_unavailable,
+                 report.is_established);
     report.absent = in.u8();
     response.digest = in.u64();
     while (in && in.remaining() != 0) {

@@ -71,9 +71,6 @@ struct open_sync_request {
 };
 
 struct open_sync_response {
-    static constexpr unsigned ready_flag = 1, catching_up_flag = 2, draining_flag = 4;
-    static constexpr unsigned damaged_flag = 8, blank_flag = 16;
-
     sync_status status{};
     std::uint64_t wall_clock = 0;
     std::uint64_t writer = 0; ///< identifies the server's replica; 0 if it has none

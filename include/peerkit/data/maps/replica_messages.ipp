@@ -68,10 +68,8 @@ PEERKIT_DECL std::optional<open_sync_request> open_sync_request::parse(byte_view
 }
 
 PEERKIT_DECL void open_sync_response::write(byte_sink& out) const {
-    out.u8(static_cast<std::uint8_t>(
-        (status.is_ready ? ready_flag : 0) | (status.is_catching_up ? catching_up_flag : 0) |
-        (status.is_draining ? draining_flag : 0) | (status.origin == lineage::damaged ? damaged_flag : 0) |
-        (status.origin == lineage::blank ? blank_flag : 0)));
+    out.u8(pack_flags(status.is_ready, status.is_catching_up, status.is_draining, status.origin == lineage::damaged,
+                      status.origin == lineage::blank));
     out.u64(wall_clock);
     out.u64(writer);
     out.varint(floor);
@@ -86,10 +84,11 @@ PEERKIT_DECL void open_sync_response::write(byte_sink& out) const {
 PEERKIT_DECL std::optional<open_sync_response> open_sync_response::parse(byte_view bytes, std::size_t bucket_count) {
     byte_reader in{bytes};
     open_sync_response response;
-    unsigned const flags = in.u8();
-    response.status = {(flags & ready_flag) != 0, (flags & catching_up_flag) != 0, (flags & draining_flag) != 0};
-    if ((flags & damaged_flag) != 0) response.status.origin = lineage::damaged;
-    if ((flags & blank_flag) != 0) response.status.origin = lineage::blank;
+    sync_status& peer = response.status;
+    bool is_damaged = false, is_blank = false;
+    unpack_flags(in.u8(), peer.is_ready, peer.is_catching_up, peer.is_draining, is_damaged, is_blank);
+    if (is_damaged) peer.origin = lineage::damaged;
+    if (is_blank) peer.origin = lineage::blank;
     response.wall_clock = in.u64();
     response.writer = in.u64();
     response.floor = read_varint(in);

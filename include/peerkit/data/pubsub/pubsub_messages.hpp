@@ -71,7 +71,6 @@ struct batch_source {
 /// Consecutive messages from a publisher to a subscriber. An empty batch probes the subscriber or reports a gap.
 struct batch_request {
     static constexpr request_kind kind = request_kind::batch;
-    static constexpr unsigned cache_flag = 1, fetch_flag = 2, pipelined_flag = 4;
 
     std::uint64_t publisher_token = 0;
     std::string prefix{};
@@ -103,7 +102,8 @@ struct batch_response {
     [[nodiscard]] PEERKIT_DECL static std::optional<batch_response> parse(byte_view bytes) noexcept;
 };
 
-/// Requests a byte range of a publisher's stream from another subscriber's cache.
+/// Requests a byte range of a publisher's stream from another subscriber's cache. The response is that range. It has
+/// no framing, so it can be written in several pieces.
 struct fetch_batch_request {
     static constexpr request_kind kind = request_kind::fetch_batch;
 
@@ -114,17 +114,6 @@ struct fetch_batch_request {
 
     PEERKIT_DECL void write(byte_sink& out) const;
     [[nodiscard]] PEERKIT_DECL static std::optional<fetch_batch_request> parse(byte_view bytes) noexcept;
-};
-
-/// The requested range. It has no framing, so it can be written in several pieces.
-struct fetch_batch_response {
-    byte_view messages{};
-
-    void write(byte_sink& out) const { out.raw(messages); }
-    [[nodiscard]] static std::optional<fetch_batch_response> parse(byte_view bytes,
-                                                                   batch_request const& batch) noexcept {
-        return batch.describes(bytes) ? std::optional{fetch_batch_response{bytes}} : std::nullopt;
-    }
 };
 
 } // namespace wire::detail

@@ -53,8 +53,7 @@ PEERKIT_DECL void batch_request::write(byte_sink& out) const {
     out.varint(begin.sequence - acked);
     out.varint(begin.offset);
     out.varint(count);
-    out.u8(static_cast<std::uint8_t>((should_cache ? cache_flag : 0U) | (source ? fetch_flag : 0U) |
-                                     (is_pipelined ? pipelined_flag : 0U)));
+    out.u8(pack_flags(should_cache, source.has_value(), is_pipelined));
     if (!source) return out.raw(messages);
     out.raw(source->member.bytes);
     out.u64(source->token);
@@ -77,11 +76,10 @@ PEERKIT_DECL std::optional<batch_request> batch_request::parse(byte_view bytes) 
     if (std::max({batch.acked, evicted, batch.begin.offset}) >= position_limit || batch.count > limits::payload)
         return std::nullopt;
 
-    unsigned const flags = in.u8();
-    batch.should_cache = (flags & cache_flag) != 0;
-    batch.is_pipelined = (flags & pipelined_flag) != 0;
-    if ((flags & fetch_flag) != 0) {
-        batch.source = batch_source{node_id::from_bytes(in.bytes(node_id::size)), in.u64()};
+    bool has_source = false;
+    unpack_flags(in.u8(), batch.should_cache, has_source, batch.is_pipelined);
+    if (has_source) {
+        batch.source = batch_source{read_node_id(in), in.u64()};
         std::uint64_t const size = read_varint(in);
         if (size > limits::payload) return std::nullopt;
         batch.source->size = static_cast<std::size_t>(size);
@@ -109,8 +107,7 @@ PEERKIT_DECL void fetch_batch_request::write(byte_sink& out) const {
 
 PEERKIT_DECL std::optional<fetch_batch_request> fetch_batch_request::parse(byte_view bytes) noexcept {
     byte_reader in{bytes};
-    fetch_batch_request const request{node_id::from_bytes(in.bytes(node_id::size)), read_text(in), read_varint(in),
-                                      read_varint(in)};
+    fetch_batch_request const request{read_node_id(in), read_text(in), read_varint(in), read_varint(in)};
     bool const fits_in_response = request.size <= limits::payload - response_envelope::header_size;
     return in && fits_in_response ? std::optional{request} : std::nullopt;
 }

@@ -76,7 +76,7 @@ PEERKIT_DECL void subscriber::handle(group::request const& request, msg::fetch_b
     byte_sink response = group::begin_response(remaining);
     for (; remaining != 0; ++cached, skip = 0) {
         std::size_t const size = std::min(cached->size() - skip, remaining);
-        msg::fetch_batch_response{byte_view{*cached}.subspan(skip, size)}.write(response);
+        response.raw(byte_view{*cached}.subspan(skip, size));
         remaining -= size;
     }
     counters_.forwarded_bytes += range.size;
@@ -115,9 +115,8 @@ PEERKIT_DECL void subscriber::fetch(node_id const& from, gossip::request_id id, 
         // This rejection makes the publisher send the messages itself.
         if (!body || group_.node().hash(*body) != batch.source->hash)
             return group_.reject(id, data_error::batch_missing);
-        auto const fetched = group::parse<msg::fetch_batch_response>(body, batch);
-        if (!fetched) return group_.reject(id, fetched.error());
-        batch.messages = fetched->messages;
+        if (!batch.describes(*body)) return group_.reject(id, data_error::malformed);
+        batch.messages = *body;
         accept(from, id, batch);
     };
     group_.send(source.member, source.token, range, fetch_timeout, std::move(on_response));

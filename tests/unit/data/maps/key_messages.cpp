@@ -27,7 +27,7 @@ TEST_CASE("single-key messages have their specified encoding") {
 
     map_record const record{.key = {"k"}, .value = "v", .timestamp = 1, .writer = 2, .sequence = 3};
     std::string const record_hex = "00 0000000000000001 0000000000000002 03 016b 0176";
-    check_message(replicate_record_request{record}, record_hex);
+    check_message(record, record_hex);
     check_message(fetch_record_request{{"k"}}, "00 016b");
     check_message(fetch_record_response{}, "00 00");
     check_message(fetch_record_response{record, {{2, 3}}}, "01" + record_hex + "01 0000000000000002 03");

@@ -29,8 +29,9 @@ TEST_CASE("pub/sub messages have their specified encoding") {
     check_message(fetch_batch_request{id, "t/", 300, 6}, id_hex + "02742f ac02 06");
 
     batch_request const batch{.count = 2};
-    CHECK(encode(fetch_batch_response::parse(messages, batch).value()) == messages);
-    check_truncation<fetch_batch_response>(messages, {}, batch);
+    CHECK(batch.describes(messages));
+    for (std::size_t size = 0; size < messages.size(); ++size)
+        CHECK_FALSE(batch.describes(peerkit::byte_view{messages}.first(size)));
 }
 
 TEST_CASE("pub/sub requests with out-of-range fields are rejected") {

@@ -72,7 +72,7 @@ private:
 
     struct quorum_wait {
         ticket call;
-        std::variant<msg::stored_response, msg::read_key_response, msg::total_response> response{};
+        std::variant<msg::empty_response, msg::read_key_response, msg::total_response> response{};
         std::size_t missing_acks = 0; ///< 0 once the call has succeeded or failed
         std::size_t tolerated_failures = 0;
         std::size_t partition = 0;

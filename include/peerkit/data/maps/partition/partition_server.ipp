@@ -31,8 +31,8 @@ PEERKIT_DECL void partition_server::handle(group::request const& request, msg::c
         batcher_.unpack<msg::list_totals_request>(
             request.id, batch, [&](ticket const& call, auto const& message) { on_list_totals(call, message); });
     } else {
-        batcher_.unpack<msg::replicate_record_request>(request.id, batch, [&](ticket const& call, auto const& message) {
-            on_replicate(call, request.from, message.record);
+        batcher_.unpack<record>(request.id, batch, [&](ticket const& call, auto const& message) {
+            on_replicate(call, request.from, message);
         });
     }
     // Writes that arrived together are replicated together, without lingering.
@@ -149,7 +149,7 @@ PEERKIT_DECL void partition_server::on_replicate(ticket const& call, node_id con
     if (auto const merged = local.merge_in_order(version); !merged) return batcher_.reject(call, merged.error());
     when_durable([this, call](result<byte_view> const& stored) {
         if (!stored) return batcher_.reject(call, stored.error());
-        batcher_.respond(call, msg::stored_response{});
+        batcher_.respond(call, msg::empty_response{});
     });
 }
 
@@ -292,9 +292,9 @@ PEERKIT_DECL void partition_server::replicate(record const& written, std::size_t
     wait.partition = partition;
     auto const quorum = std::make_shared<quorum_wait>(std::move(wait));
     scratch_.clear();
-    msg::replicate_record_request{written}.write(scratch_);
+    written.write(scratch_);
     for (storage_node const& backup : std::span{owners}.subspan(1)) {
-        batcher_.enqueue(backup, msg::replicate_record_request::kind, scratch_.bytes(), now + request_timeout,
+        batcher_.enqueue(backup, request_kind::replicate_record, scratch_.bytes(), now + request_timeout,
                          [this, quorum](result<byte_view> const& outcome) { on_ack(*quorum, outcome); });
     }
     if (store_.is_log_failing()) return on_ack(*quorum, fail(data_error::disk_behind));
