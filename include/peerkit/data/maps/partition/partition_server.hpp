@@ -14,6 +14,7 @@
 #include <peerkit/data/maps/partition/placement.hpp>
 #include <peerkit/data/maps/replica/map_store.hpp>
 #include <peerkit/data/maps/replica/presence.hpp>
+#include <peerkit/data/maps/scan_messages.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 
@@ -51,6 +52,11 @@ public:
 
     PEERKIT_DECL void handle(group::request const& request, msg::call_batch_request const& batch);
     PEERKIT_DECL void handle(group::request const& request, msg::fetch_record_request const& message);
+    /// Serves a page of keys from the partitions whose primary is this node. Builds it with a k-way merge of their
+    /// sorted indexes, and keeps no state between requests.
+    ///
+    /// Within a view every key has exactly one primary, so the pages of different nodes never share a key.
+    PEERKIT_DECL void handle(group::request const& request, msg::list_keys_request const& message);
     PEERKIT_DECL void on_durable();
     /// Fails the writes that are waiting for the disk, so that their clients retry with the new owners.
     PEERKIT_DECL void abandon_disk_waits();

@@ -14,7 +14,6 @@
 #include <peerkit/data/maps/partition/handoff.hpp>
 #include <peerkit/data/maps/partition/handoff_source.hpp>
 #include <peerkit/data/maps/partition/list_client.hpp>
-#include <peerkit/data/maps/partition/list_server.hpp>
 #include <peerkit/data/maps/partition/partition_client.hpp>
 #include <peerkit/data/maps/partition/partition_server.hpp>
 #include <peerkit/data/maps/partition/placement.hpp>
@@ -37,8 +36,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-/// Implements `net::partitioned_map` by routing inputs to the placement, the handoff, and a client and server each for
-/// keys, listings and watches. They all use the same view, which changes only in `refresh_placement`.
+/// Implements `net::partitioned_map` by routing inputs to the placement, the handoff, and the clients and servers
+/// of keys, listings and watches. They all use the same view, which changes only in `refresh_placement`.
 ///
 /// A completion handler may be called before the function that takes it returns.
 class partitioned_machine final : public map_machine {
@@ -138,7 +137,6 @@ private:
     partition_client client_;
     counter_totals totals_;
     list_client list_client_{group_, placement_};
-    list_server list_server_{group_, store_, presence_, placement_, handoff_};
     watch_server watch_server_{group_, store_, presence_, placement_, handoff_};
     watch_client watch_client_;
     bool has_announced_ = false, members_changed_ = false, was_refuted_ = false, is_draining_ = false;

@@ -318,7 +318,7 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
         // The backup would be incomplete, and might replace the one that has the lost keys.
         if (auto const lost = monitor_.recently_lost()) return group_.reject(id, {data_error::partitions_lost, lost});
         [[fallthrough]];
-    case request_kind::list_keys: return group_.dispatch<msg::list_keys_request>(*request, list_server_);
+    case request_kind::list_keys: return group_.dispatch<msg::list_keys_request>(*request, server_);
     case request_kind::poll_changes: return group_.dispatch<msg::poll_changes_request>(*request, watch_server_);
     case request_kind::wake_watcher: return group_.dispatch<msg::wake_watcher_request>(*request, watch_client_);
     case request_kind::fetch_record: return group_.dispatch<msg::fetch_record_request>(*request, server_);

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of which keys a primary lists.
-#include <peerkit/data/maps/partition/list_server.hpp>
+#include <peerkit/data/maps/partition/partition_server.hpp>
 
 #include <doctest/doctest.h>
 
