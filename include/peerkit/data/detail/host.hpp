@@ -131,6 +131,8 @@ public:
     virtual void on_request(node_id const& from, gossip::request_id id, byte_view payload) = 0;
     virtual void on_event(gossip::event const& event) = 0;
     virtual void on_tick() = 0;
+    /// @see net::node_base::add_backlog
+    [[nodiscard]] virtual std::function<std::size_t()> backlog(bool is_leaving) = 0;
     /// The final input. Pending completion handlers are destroyed without being called; the data remains readable.
     virtual void on_stop() = 0;
 

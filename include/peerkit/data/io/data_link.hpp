@@ -51,10 +51,7 @@ public:
     ~data_link() = default;
 
     /// Starts feeding requests and events to the machine, and registers its backlog for `flush` and `leave`.
-    template <typename Machine>
-    void run(std::shared_ptr<Machine> const& machine) {
-        connect(machine, [&target = *machine](bool is_leaving) { return target.backlog(is_leaving); });
-    }
+    PEERKIT_DECL void run(std::shared_ptr<data::detail::machine> machine);
     /// Adds what `source` returns to the node's `troubles` until the link closes.
     void report_troubles(trouble_source source) { troubles_ = node_->add_troubles(std::move(source)); }
     /// Lets `source` report what `leave` discards, or else what closing the link did.
@@ -78,14 +75,18 @@ public:
         flush_outputs();
         return outcome;
     }
-    /// Like `change`, for an asynchronous operation. If the node rejects it, `done` receives the error.
-    template <typename Done, typename Call>
-    void begin(Done const& done, Call&& call) {
-        auto const accepted = change([&] {
+    /// Like `change`, for a call that returns nothing.
+    template <typename Call>
+    result<void> apply(Call&& call) {
+        return change([&] {
             std::forward<Call>(call)();
             return result<void>{};
         });
-        if (!accepted) done(fail(accepted.error()));
+    }
+    /// Like `apply`, for an asynchronous operation. If the node rejects it, `done` receives the error.
+    template <typename Done, typename Call>
+    void begin(Done const& done, Call&& call) {
+        if (auto const accepted = apply(std::forward<Call>(call)); !accepted) done(fail(accepted.error()));
     }
     /// Hands over a call that consumes or sends something, and must do neither once it is cancelled. See `host::post`.
     template <typename T>
@@ -143,7 +144,6 @@ private:
         auto const locked = readers_ ? std::unique_lock{*readers_} : std::unique_lock<reader_lock>{};
         return std::forward<Call>(call)();
     }
-    PEERKIT_DECL void connect(std::shared_ptr<data::detail::machine> machine, backlog_source source);
     PEERKIT_DECL void flush_outputs();
     PEERKIT_DECL void run_continuation(continuation const& resume);
     PEERKIT_DECL void complete(std::shared_ptr<completer_state> const& call, completion outcome);

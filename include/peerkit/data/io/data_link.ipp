@@ -36,7 +36,7 @@ PEERKIT_DECL data_link::data_link(node_base& local_node, std::string topic, cryp
                  }},
       timer_{executor_} {}
 
-PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> machine, backlog_source source) {
+PEERKIT_DECL void data_link::run(std::shared_ptr<data::detail::machine> machine) {
     machine_ = std::move(machine);
     if (simulation_ != nullptr) simulation_->audit(topic_, machine_);
     events_ =
@@ -46,13 +46,12 @@ PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> mach
         input([&] { machine_->on_request(incoming.what.from, incoming.what.request, incoming.payload); });
     };
     static_cast<void>(node_->on_message(topic_, on_request)); // the name was checked
-    backlog_ =
-        node_->add_backlog([weak = weak_from_this(), source = std::move(source)](bool is_leaving) -> backlog_count {
-            return [weak, count = source(is_leaving)]() -> std::size_t {
-                auto const self = weak.lock();
-                return self && self->machine_ ? count() : 0;
-            };
-        });
+    backlog_ = node_->add_backlog([weak = weak_from_this(), &target = *machine_](bool is_leaving) -> backlog_count {
+        return [weak, count = target.backlog(is_leaving)]() -> std::size_t {
+            auto const self = weak.lock();
+            return self && self->machine_ ? count() : 0;
+        };
+    });
 }
 
 PEERKIT_DECL void data_link::close() {

@@ -66,8 +66,7 @@ public:
     [[nodiscard]] bool has_reliable_messages() const noexcept {
         return publisher_.holds_reliable() || !waiting_.empty();
     }
-    /// @see net::node_base::add_backlog
-    [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving);
+    [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving) override;
 
     PEERKIT_DECL void on_request(node_id const& from, gossip::request_id id, byte_view payload) override;
     PEERKIT_DECL void on_event(gossip::event const& event) override;

@@ -42,8 +42,7 @@ public:
         return found == streams_.end() ? nullptr : found->second.get();
     }
     PEERKIT_DECL void close(stream_key key);
-    /// @see net::node_base::add_backlog
-    [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving) const;
+    [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving) override;
 
     PEERKIT_DECL void on_request(node_id const& from, gossip::request_id id, byte_view payload) override;
     PEERKIT_DECL void on_event(gossip::event const& event) override;

@@ -73,7 +73,7 @@ PEERKIT_DECL void stream_machine::close(stream_key key) {
     closed.mapped()->close();
 }
 
-PEERKIT_DECL std::function<std::size_t()> stream_machine::backlog(bool is_leaving) const {
+PEERKIT_DECL std::function<std::size_t()> stream_machine::backlog(bool is_leaving) {
     std::map<stream_key, std::uint64_t> ends;
     for (auto const& [key, stream] : streams_) ends[key] = stream->written();
     return [this, is_leaving, ends = std::move(ends)] {

@@ -10,7 +10,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/async_call.hpp>
 
-#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -26,15 +25,8 @@ public:
     using completion = data::detail::map_machine::completion;
     using count_handler = data::detail::map_machine::count_handler;
 
-    template <typename Machine>
-    map_backup(std::shared_ptr<data_link> link, std::shared_ptr<Machine> const& map)
-        : link_{std::move(link)}, read_page_{[map](std::string cursor, page_handler done) {
-              map->read_backup_page(std::move(cursor), std::move(done));
-          }},
-          restore_frame_{
-              [map](std::string frame, completion done) { map->restore_frame(std::move(frame), std::move(done)); }},
-          count_missing_{
-              [map](std::string const& frame, count_handler done) { map->count_missing(frame, std::move(done)); }} {}
+    map_backup(std::shared_ptr<data_link> link, std::shared_ptr<data::detail::map_machine> machine) noexcept
+        : link_{std::move(link)}, machine_{std::move(machine)} {}
 
     /// The first page has an empty cursor.
     PEERKIT_DECL void read_page(std::string cursor, page_handler done) const;
@@ -52,9 +44,7 @@ private:
     class file_job;
 
     std::shared_ptr<data_link> link_;
-    std::function<void(std::string, page_handler)> read_page_;
-    std::function<void(std::string, completion)> restore_frame_;
-    std::function<void(std::string const&, count_handler)> count_missing_;
+    std::shared_ptr<data::detail::map_machine> machine_;
 };
 
 } // namespace net::detail

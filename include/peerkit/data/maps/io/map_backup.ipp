@@ -108,28 +108,24 @@ private:
     stop_state::hook stop_hook_{map_.link_->stopping(), [this] { worker_.detach(); }};
 };
 
+/// Wraps a handler, so that it runs only after the machine has returned.
+template <typename Handler>
+[[nodiscard]] Handler deferred_by(data_link& link, Handler done) {
+    return [&link, done = std::move(done)](auto outcome) {
+        link.later([done, outcome = std::move(outcome)]() mutable { done(std::move(outcome)); });
+    };
+}
+
 PEERKIT_DECL void map_backup::read_page(std::string cursor, page_handler done) const {
-    link_->begin(done, [&] {
-        read_page_(std::move(cursor), [&link = *link_, done](result<data::detail::backup_page> page) {
-            link.later([done, page = std::move(page)]() mutable { done(std::move(page)); });
-        });
-    });
+    link_->begin(done, [&] { machine_->read_backup_page(std::move(cursor), deferred_by(*link_, done)); });
 }
 
 PEERKIT_DECL void map_backup::restore_frame(std::string frame, completion done) const {
-    link_->begin(done, [&] {
-        restore_frame_(std::move(frame), [&link = *link_, done](result<void> const& outcome) {
-            link.later([done, outcome] { done(outcome); });
-        });
-    });
+    link_->begin(done, [&] { machine_->restore_frame(std::move(frame), deferred_by(*link_, done)); });
 }
 
 PEERKIT_DECL void map_backup::count_missing(std::string const& frame, count_handler done) const {
-    link_->begin(done, [&] {
-        count_missing_(frame, [&link = *link_, done](result<std::uint64_t> const& outcome) {
-            link.later([done, outcome] { done(outcome); });
-        });
-    });
+    link_->begin(done, [&] { machine_->count_missing(frame, deferred_by(*link_, done)); });
 }
 
 PEERKIT_DECL void map_backup::to_file(std::string path, completer<data::backup_summary> done) const {

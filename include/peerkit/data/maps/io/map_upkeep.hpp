@@ -1,10 +1,11 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What both kinds of map need from their node besides a data_link: problem reports and incremental disposal.
+// What both kinds of map need from their node besides a data_link: files, problem reports and incremental disposal.
 #ifndef PEERKIT_DATA_MAPS_IO_MAP_UPKEEP_HPP
 #define PEERKIT_DATA_MAPS_IO_MAP_UPKEEP_HPP
 
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/io/data_link.hpp>
+#include <peerkit/data/maps/io/map_writer.hpp>
 #include <peerkit/data/maps/replica/map_machine.hpp>
 #include <peerkit/data/maps/replica/retired_replicas.hpp>
 #include <peerkit/detail/config.hpp>
@@ -13,7 +14,10 @@
 
 #include <asio/any_io_executor.hpp>
 
+#include <memory>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -27,14 +31,21 @@ namespace net::detail {
     return troubles;
 }
 
-/// Adds a map's problems to the node's `troubles` until the link closes, and its losses to the result of `leave`.
-inline void report_problems(data_link& link, data::detail::map_machine const& map) {
+/// Loads a map from `directory`, if any, and runs it on the link. Adds its problems to the node's `troubles` until the
+/// link closes, and its losses to the result of `leave`.
+[[nodiscard]] inline result<void> start_map(data_link& link, std::shared_ptr<data::detail::map_machine> const& machine,
+                                            std::string const& directory, std::string_view name) {
+    data::detail::map_machine& map = *machine;
+    if (auto const attached = map_writer::attach(link, map, directory, std::string{name}); !attached) return attached;
+    map.begin();
+    link.run(machine);
     link.report_troubles([&map] { return troubles_of(map); });
     link.report_loss([&map]() -> std::optional<discovery::notice> {
         auto loss = map.loss_on_stop();
         if (!loss) return std::nullopt;
         return discovery::notice{discovery::notice::severity::warning, loss->code, std::move(loss->text), true};
     });
+    return {};
 }
 
 inline void free_in_steps(asio::any_io_executor const& executor, data::detail::retired_replicas replicas) {

@@ -7,7 +7,6 @@
 #include <peerkit/data/io/data_link.hpp>
 #include <peerkit/data/maps/io/map_backup.hpp>
 #include <peerkit/data/maps/io/map_upkeep.hpp>
-#include <peerkit/data/maps/io/map_writer.hpp>
 #include <peerkit/data/maps/partition/partitioned_machine.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 
@@ -44,11 +43,8 @@ PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& local_node
     auto const machine = std::make_shared<data::detail::partitioned_machine>(**link, options, partitioning);
     partitioned_map map{std::make_shared<state>(*link, machine, partitioning.timeout), local_node.executor()};
     map.closer_ = subscription{[self = map.state_] { self->link->close(); }};
-    auto const attached = detail::map_writer::attach(**link, *machine, options.directory, std::string{name});
-    if (!attached) return fail(attached.error());
-    machine->begin();
-    (*link)->run(machine);
-    detail::report_problems(**link, *machine);
+    if (auto const started = detail::start_map(**link, machine, options.directory, name); !started)
+        return fail(started.error());
     return map;
 }
 
@@ -132,17 +128,11 @@ PEERKIT_DECL std::vector<peerkit::node::trouble> partitioned_map::troubles() con
 PEERKIT_DECL data::replication_status partitioned_map::replication() const { return state_->machine->replication(); }
 
 PEERKIT_DECL result<void> partitioned_map::start_drain() {
-    return state_->link->change([this] {
-        state_->machine->start_drain();
-        return result<void>{};
-    });
+    return state_->link->apply([this] { state_->machine->start_drain(); });
 }
 
 PEERKIT_DECL result<void> partitioned_map::cancel_drain() {
-    return state_->link->change([this] {
-        state_->machine->cancel_drain();
-        return result<void>{};
-    });
+    return state_->link->apply([this] { state_->machine->cancel_drain(); });
 }
 
 PEERKIT_DECL result<void> partitioned_map::prepare_restart() {

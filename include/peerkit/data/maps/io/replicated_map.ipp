@@ -7,7 +7,6 @@
 #include <peerkit/data/io/data_link.hpp>
 #include <peerkit/data/maps/io/map_backup.hpp>
 #include <peerkit/data/maps/io/map_upkeep.hpp>
-#include <peerkit/data/maps/io/map_writer.hpp>
 #include <peerkit/data/maps/replica/replicated_machine.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
@@ -75,12 +74,8 @@ PEERKIT_DECL result<replicated_map> replicated_map::open(node_base& local_node, 
     if (!link) return fail(link.error());
     replicated_map map{std::make_shared<state>(*link, options), local_node.executor()};
     map.closer_ = subscription{[self = map.state_] { self->link->close(); }};
-    auto const attached =
-        detail::map_writer::attach(**link, *map.state_->machine, options.directory, std::string{name});
-    if (!attached) return fail(attached.error());
-    map.state_->machine->begin();
-    (*link)->run(map.state_->machine);
-    detail::report_problems(**link, *map.state_->machine);
+    if (auto const started = detail::start_map(**link, map.state_->machine, options.directory, name); !started)
+        return fail(started.error());
     return map;
 }
 
@@ -161,17 +156,11 @@ PEERKIT_DECL detail::reader_lock& replicated_map::allow_readers() { return state
 PEERKIT_DECL detail::map_backup replicated_map::backup_access() const { return {state_->link, state_->machine}; }
 
 PEERKIT_DECL result<void> replicated_map::start_drain() {
-    return state_->link->change([this] {
-        state_->machine->start_drain();
-        return result<void>{};
-    });
+    return state_->link->apply([this] { state_->machine->start_drain(); });
 }
 
 PEERKIT_DECL result<void> replicated_map::cancel_drain() {
-    return state_->link->change([this] {
-        state_->machine->cancel_drain();
-        return result<void>{};
-    });
+    return state_->link->apply([this] { state_->machine->cancel_drain(); });
 }
 
 PEERKIT_DECL result<void> replicated_map::accept_loss() {

@@ -64,13 +64,9 @@ public:
     PEERKIT_DECL void list(list_client::range keys, duration timeout, list_client::handler done,
                            interest is_wanted = {});
     [[nodiscard]] watch_client& watchers() noexcept { return watch_client_; }
-    /// Reads the backup page that starts at `cursor`.
-    PEERKIT_DECL void read_backup_page(std::string cursor, page_handler done);
-    /// Writes the entries of a backup frame.
-    PEERKIT_DECL void restore_frame(std::string const& frame, completion done);
-
-    /// Counts the keys of a backup frame that the map does not have.
-    PEERKIT_DECL void count_missing(std::string const& frame, count_handler done);
+    PEERKIT_DECL void read_backup_page(std::string cursor, page_handler done) override;
+    PEERKIT_DECL void restore_frame(std::string frame, completion done) override;
+    PEERKIT_DECL void count_missing(std::string const& frame, count_handler done) override;
     /// Sets this node's weight to 0, so that the others take over its partitions.
     PEERKIT_DECL void start_drain();
     /// Restores the configured weight, and fails the pending `hand_over` calls.

@@ -147,7 +147,7 @@ PEERKIT_DECL void partitioned_machine::read_backup_page(std::string cursor, page
     list_client_.list(std::move(keys), backup_step_timeout, std::move(on_listed), {});
 }
 
-PEERKIT_DECL void partitioned_machine::restore_frame(std::string const& frame, completion done) {
+PEERKIT_DECL void partitioned_machine::restore_frame(std::string frame, completion done) {
     auto entries = parse_backup_frame(as_bytes(frame));
     if (!entries) return done(fail(data_error::bad_backup));
     std::erase_if(*entries, [now = store_.clock().now()](backup_entry const& entry) {

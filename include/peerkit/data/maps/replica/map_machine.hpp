@@ -18,6 +18,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -48,6 +49,13 @@ public:
         if (store_.disk_error()) on_disk_error();
     }
 
+    /// Reads the backup page that starts at `cursor`.
+    virtual void read_backup_page(std::string cursor, page_handler done) = 0;
+    /// Writes the entries of a backup frame.
+    virtual void restore_frame(std::string frame, completion done) = 0;
+    /// Counts the keys of a backup frame that the map does not have.
+    virtual void count_missing(std::string const& frame, count_handler done) = 0;
+
     [[nodiscard]] virtual map_status status() const = 0;
     [[nodiscard]] virtual map_overview overview() const = 0;
     /// Describes the data that would be gone if the node stopped now.
@@ -62,8 +70,6 @@ public:
     }
     /// `data_error::not_ready` among them keeps the node from being ready.
     [[nodiscard]] virtual std::vector<map_problem> problems() const = 0;
-    /// @see net::node_base::add_backlog
-    [[nodiscard]] virtual std::function<std::size_t()> backlog(bool leaves) = 0;
 
     [[nodiscard]] std::string_view check_invariants() const override {
         if (auto const broken = store_.check_invariants(); !broken.empty()) return broken;

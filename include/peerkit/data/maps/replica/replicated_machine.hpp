@@ -66,12 +66,12 @@ public:
     PEERKIT_DECL void wait_until_ready(duration timeout, completion done);
 
     /// Reads the backup page that starts at `cursor`, once the replica is ready.
-    PEERKIT_DECL void read_backup_page(std::string cursor, page_handler done);
+    PEERKIT_DECL void read_backup_page(std::string cursor, page_handler done) override;
     /// Writes the entries of a backup frame once the replica is ready, and waits as a flush does.
-    PEERKIT_DECL void restore_frame(std::string frame, completion done);
+    PEERKIT_DECL void restore_frame(std::string frame, completion done) override;
 
     /// Counts the keys of a backup frame that the replica does not have.
-    PEERKIT_DECL void count_missing(std::string const& frame, count_handler const& done) const;
+    PEERKIT_DECL void count_missing(std::string const& frame, count_handler done) override;
     /// Reports a `stop_risk` until another replica has everything that this one has now.
     void start_drain() { repair_.drain(); }
     void cancel_drain() noexcept { repair_.cancel_drain(); }

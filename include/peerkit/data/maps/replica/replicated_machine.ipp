@@ -166,7 +166,7 @@ PEERKIT_DECL void replicated_machine::restore_frame(std::string frame, completio
     });
 }
 
-PEERKIT_DECL void replicated_machine::count_missing(std::string const& frame, count_handler const& done) const {
+PEERKIT_DECL void replicated_machine::count_missing(std::string const& frame, count_handler done) {
     auto const entries = parse_backup_frame(as_bytes(frame));
     if (!entries) return done(fail(data_error::bad_backup));
     done(static_cast<std::uint64_t>(std::ranges::count_if(
