@@ -114,10 +114,8 @@ public:
     /// `owners_changing`, `too_few_owners`, `not_ready` or an error of `node_base::request`.
     template <typename Token = asio::use_awaitable_t<>>
     auto get(std::string_view key, Token&& token = {}) {
-        auto begin = [state = state_, key = std::string{key}](completer<std::optional<std::string>> const& done) {
-            start_get(*state, key, done);
-        };
-        return async_call<std::optional<std::string>>(executor_, std::move(begin), std::forward<Token>(token));
+        return call<std::optional<std::string>, start_get>(asio::cancellation_type::all, std::forward<Token>(token),
+                                                           std::string{key});
     }
     /// Sets a key and waits for the write quorum, `partition_options::confirmations`. Replicas with a directory
     /// acknowledge only after syncing to disk. The completion signature is `void(result<void>)`.
@@ -126,7 +124,8 @@ public:
     /// `map_full`, `disk_behind`. A write that fails after it was sent may still take effect.
     template <typename Token = asio::use_awaitable_t<>>
     auto set(std::string_view key, payload_view value, data::value_options const& options, Token&& token = {}) {
-        return write(key, std::string{as_text(value)}, options, std::forward<Token>(token));
+        return call<void, start_write>(asio::cancellation_type::terminal, std::forward<Token>(token), std::string{key},
+                                       std::optional<std::string>{as_text(value)}, options);
     }
     /// Sets a key with a TTL.
     template <typename Token = asio::use_awaitable_t<>, typename Rep, typename Period>
@@ -143,7 +142,8 @@ public:
     /// Erases a key by writing a tombstone. Completion and errors are as for `set`.
     template <typename Token = asio::use_awaitable_t<>>
     auto erase(std::string_view key, Token&& token = {}) {
-        return write(key, std::nullopt, {}, std::forward<Token>(token));
+        return call<void, start_write>(asio::cancellation_type::terminal, std::forward<Token>(token), std::string{key},
+                                       std::nullopt, data::value_options{});
     }
 
     /// Reads several keys concurrently, which is not a snapshot. Each succeeds or fails as `get` does, within the same
@@ -152,9 +152,8 @@ public:
     /// `net_error::cancelled`; those of `node_base::check_accepting`
     template <typename Token = asio::use_awaitable_t<>>
     auto get_many(std::span<std::string const> keys, Token&& token = {}) {
-        auto begin = [state = state_, keys = std::vector(keys.begin(), keys.end())](
-                         completer<read_results> const& done) { start_get_many(*state, keys, done); };
-        return async_call<read_results>(executor_, std::move(begin), std::forward<Token>(token));
+        return call<read_results, start_get_many>(asio::cancellation_type::all, std::forward<Token>(token),
+                                                  std::vector(keys.begin(), keys.end()));
     }
     /// Sets several keys concurrently, in no particular order and not atomically. Each succeeds or fails as `set` does.
     /// The completion signature is `void(result<write_results>)`.
@@ -163,10 +162,8 @@ public:
     template <typename Token = asio::use_awaitable_t<>>
     auto set_many(std::span<values::value_type const> pairs, data::value_options const& options = {},
                   Token&& token = {}) {
-        auto begin = [state = state_, pairs = values(pairs.begin(), pairs.end()),
-                      options](completer<write_results> const& done) { start_set_many(*state, pairs, options, done); };
-        return async_call<write_results>(executor_, std::move(begin), std::forward<Token>(token),
-                                         asio::cancellation_type::terminal);
+        return call<write_results, start_set_many>(asio::cancellation_type::terminal, std::forward<Token>(token),
+                                                   values(pairs.begin(), pairs.end()), options);
     }
 
     /// Reads the time until a key expires. The completion signature is `void(result<std::optional<duration>>)`, with
@@ -175,10 +172,8 @@ public:
     /// those of `get`
     template <typename Token = asio::use_awaitable_t<>>
     auto ttl(std::string_view key, Token&& token = {}) {
-        auto begin = [state = state_, key = std::string{key}](completer<std::optional<duration>> const& done) {
-            start_ttl(*state, key, done);
-        };
-        return async_call<std::optional<duration>>(executor_, std::move(begin), std::forward<Token>(token));
+        return call<std::optional<duration>, start_ttl>(asio::cancellation_type::all, std::forward<Token>(token),
+                                                        std::string{key});
     }
     /// Replaces a key's TTL without changing its value; zero means no expiry. The completion signature is
     /// `void(result<bool>)`, with false for a missing key.
@@ -186,11 +181,8 @@ public:
     /// those of `set`
     template <typename Token = asio::use_awaitable_t<>>
     auto expire(std::string_view key, duration time_to_live, Token&& token = {}) {
-        auto begin = [state = state_, key = std::string{key}, time_to_live](completer<bool> const& done) {
-            start_expire(*state, key, time_to_live, done);
-        };
-        return async_call<bool>(executor_, std::move(begin), std::forward<Token>(token),
-                                asio::cancellation_type::terminal);
+        return call<bool, start_expire>(asio::cancellation_type::terminal, std::forward<Token>(token), std::string{key},
+                                        time_to_live);
     }
 
     /// Adds to a CRDT counter and waits for the write quorum. Concurrent additions never conflict. Counters have their
@@ -206,10 +198,8 @@ public:
     /// those of `set`
     template <typename Token = asio::use_awaitable_t<>>
     auto add(std::string_view counter, std::int64_t amount, duration time_to_live, Token&& token = {}) {
-        auto begin = [state = state_, counter = std::string{counter}, amount, time_to_live](
-                         completer<void> const& done) { start_add(*state, counter, amount, time_to_live, done); };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
-                                asio::cancellation_type::terminal);
+        return call<void, start_add>(asio::cancellation_type::terminal, std::forward<Token>(token),
+                                     std::string{counter}, amount, time_to_live);
     }
     /// Adds to a counter, and clears any TTL on this node's contribution.
     template <typename Token = asio::use_awaitable_t<>>
@@ -223,11 +213,8 @@ public:
     /// those of `set`
     template <typename Token = asio::use_awaitable_t<>>
     auto erase_counter(std::string_view counter, Token&& token = {}) {
-        auto begin = [state = state_, counter = std::string{counter}](completer<void> const& done) {
-            start_erase_counter(*state, counter, done);
-        };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
-                                asio::cancellation_type::terminal);
+        return call<void, start_erase_counter>(asio::cancellation_type::terminal, std::forward<Token>(token),
+                                               std::string{counter});
     }
     /// Reads a counter's value, or 0 if it does not exist. Overflow wraps around. The completion signature is
     /// `void(result<std::int64_t>)`.
@@ -235,10 +222,8 @@ public:
     /// those of `get`
     template <typename Token = asio::use_awaitable_t<>>
     auto count(std::string_view counter, Token&& token = {}) {
-        auto begin = [state = state_, counter = std::string{counter}](completer<std::int64_t> const& done) {
-            start_count(*state, counter, done);
-        };
-        return async_call<std::int64_t>(executor_, std::move(begin), std::forward<Token>(token));
+        return call<std::int64_t, start_count>(asio::cancellation_type::all, std::forward<Token>(token),
+                                               std::string{counter});
     }
 
     /// Lists the keys that start with `prefix`, with their values, in bytewise order. It queries every primary and
@@ -284,7 +269,8 @@ public:
     /// those of `get`, if a step makes no progress for a minute; those of `store::store_error` for the file
     template <typename Token = asio::use_awaitable_t<>>
     auto back_up(std::string_view path, Token&& token = {}) {
-        return use_file(&start_backup, path, std::forward<Token>(token));
+        return call<data::backup_summary, start_backup>(asio::cancellation_type::terminal, std::forward<Token>(token),
+                                                        std::string{path});
     }
     /// Writes the contents of a backup into the map, each with a write quorum. The backup may be of either kind of map.
     /// It is verified first, and its keys then overwrite any of the same name. A restore that has failed can be
@@ -293,7 +279,8 @@ public:
     /// `data_error::bad_backup`; those of `store::store_error` for the file; those of `set`
     template <typename Token = asio::use_awaitable_t<>>
     auto restore(std::string_view path, Token&& token = {}) {
-        return use_file(&start_restore, path, std::forward<Token>(token));
+        return call<data::backup_summary, start_restore>(asio::cancellation_type::terminal, std::forward<Token>(token),
+                                                         std::string{path});
     }
 
     /// Drains this node: sets its weight to 0 and waits until the new replicas have its partitions. The node remains a
@@ -304,9 +291,7 @@ public:
     /// `node_base::check_accepting`
     template <typename Token = asio::use_awaitable_t<>>
     auto hand_over(duration timeout, Token&& token = {}) {
-        auto begin = [state = state_, timeout](completer<void> const& done) { start_handoff(*state, timeout, done); };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
-                                asio::cancellation_type::terminal);
+        return call<void, start_handoff>(asio::cancellation_type::terminal, std::forward<Token>(token), timeout);
     }
     /// Starts a drain without waiting for it, or cancels one, so that the node takes its share of partitions again.
     /// @par Errors
@@ -326,13 +311,13 @@ public:
     /// `data_error::replica_is_present`, `not_ready`; those of `node_base::request`, in which case it is safe to retry
     template <typename Token = asio::use_awaitable_t<>>
     auto forget(node_id const& absent_node, Token&& token = {}) {
-        return forget_nodes(absent_node, std::forward<Token>(token));
+        return call<void, start_forget>(asio::cancellation_type::terminal, std::forward<Token>(token), absent_node);
     }
     /// Forgets all absent nodes, lets the unavailable partitions continue without their keys, and clears earlier losses
     /// from `node_base::troubles`. Completion and errors are as for `forget`.
     template <typename Token = asio::use_awaitable_t<>>
     auto accept_loss(Token&& token = {}) {
-        return forget_nodes(std::nullopt, std::forward<Token>(token));
+        return call<void, start_forget>(asio::cancellation_type::terminal, std::forward<Token>(token), std::nullopt);
     }
 
     /// Returns a key's replicas in this node's current view, primary first.
@@ -358,26 +343,20 @@ private:
     [[nodiscard]] std::shared_ptr<partitioned_map> borrow() const {
         return std::make_shared<partitioned_map>(partitioned_map{state_, executor_});
     }
-    template <typename Token>
-    auto write(std::string_view key, std::optional<std::string> value, data::value_options const& options,
-               Token&& token) {
-        auto begin = [state = state_, key = std::string{key}, value = std::move(value),
-                      options](completer<void> const& done) { start_write(*state, key, value, options, done); };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
-                                asio::cancellation_type::terminal);
+    /// Calls `Start(state&, arguments..., completer<T>)` on the node's executor. A lazy token defers that, so the
+    /// arguments must own their data.
+    template <typename T, auto Start, typename Token, typename... Arguments>
+    auto call(asio::cancellation_type supported, Token&& token, Arguments... arguments) {
+        auto begin = [state = state_, ... owned = std::move(arguments)](completer<T> const& done) {
+            Start(*state, owned..., done);
+        };
+        return async_call<T>(executor_, std::move(begin), std::forward<Token>(token), supported);
     }
     /// Ends the listing early once its keys and values have reached `max_bytes`.
     template <typename Token>
     auto list_up_to(std::size_t max_bytes, std::string_view prefix, data::list_options options, Token&& token) {
-        auto begin = [state = state_, prefix = std::string{prefix}, options = std::move(options), max_bytes](
-                         completer<values> const& done) { start_list(*state, prefix, options, max_bytes, done); };
-        return async_call<values>(executor_, std::move(begin), std::forward<Token>(token));
-    }
-    template <typename Token>
-    auto forget_nodes(std::optional<node_id> const& absent, Token&& token) {
-        auto begin = [state = state_, absent](completer<void> const& done) { start_forget(*state, absent, done); };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
-                                asio::cancellation_type::terminal);
+        return call<values, start_list>(asio::cancellation_type::all, std::forward<Token>(token), std::string{prefix},
+                                        std::move(options), max_bytes);
     }
     [[nodiscard]] PEERKIT_DECL result<subscription> watch_queued(std::string_view prefix,
                                                                  detail::coroutine_handler<map_change> handler);
@@ -407,14 +386,6 @@ private:
     PEERKIT_DECL static void start_handoff(state& self, duration timeout, completer<void> const& done);
     PEERKIT_DECL static void start_forget(state& self, std::optional<node_id> const& node, completer<void> const& done);
 
-    template <typename Start, typename Token>
-    auto use_file(Start start, std::string_view path, Token&& token) {
-        auto begin = [start, state = state_, path = std::string{path}](completer<data::backup_summary> const& done) {
-            start(*state, path, done);
-        };
-        return async_call<data::backup_summary>(executor_, std::move(begin), std::forward<Token>(token),
-                                                asio::cancellation_type::terminal);
-    }
     [[nodiscard]] PEERKIT_DECL detail::map_backup backup_access() const;
     PEERKIT_DECL static void start_backup(state& self, std::string const& path,
                                           completer<data::backup_summary> const& done);
