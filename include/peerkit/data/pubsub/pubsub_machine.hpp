@@ -9,6 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/waiter.hpp>
 #include <peerkit/data/pubsub/publisher.hpp>
 #include <peerkit/data/pubsub/subscriber.hpp>
 #include <peerkit/data/topic.hpp>
@@ -31,8 +32,6 @@ namespace data::detail {
 /// FIFO per topic. Each waiting call has one entry in the deadline index, and together they fit in `total_bytes`.
 class pubsub_machine final : public machine {
 public:
-    using completion = std::function<void(result<void>)>;
-
     [[nodiscard]] PEERKIT_DECL static result<void> check(topic_options const& options);
     [[nodiscard]] PEERKIT_DECL static result<void> check(std::string_view topic, byte_view payload);
     /// @param deliver receives each batch. Call `confirm` once it is handled, but not from within `deliver`.
@@ -46,16 +45,13 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> publish_now(std::string_view topic, byte_view payload);
     /// Publishes a valid message if that needs no waiting.
     [[nodiscard]] PEERKIT_DECL bool try_publish(std::string_view topic, byte_view payload);
-    /// Waits for queue space. `done` may be called before this returns. A waiting message is discarded if `is_wanted`
-    /// returns false, which is how callers cancel.
-    PEERKIT_DECL void publish(std::string topic, bytes payload, duration timeout, completion done,
-                              std::function<bool()> is_wanted = {});
+    /// Waits for queue space. The call may complete before this returns. A waiting message is discarded if its caller
+    /// cancels.
+    PEERKIT_DECL void publish(std::string topic, bytes payload, duration timeout, waiter<void> caller);
 
     [[nodiscard]] std::vector<node_id> subscribers(std::string_view topic) const {
         return publisher_.subscribers(topic);
     }
-    /// The `received_batch::publisher` of this node's messages.
-    [[nodiscard]] std::uint64_t token() const noexcept { return group_.token(); }
     [[nodiscard]] topic_counters const& counters() const noexcept { return counters_; }
     [[nodiscard]] std::map<std::string, prefix_stats> stats() const {
         auto all = subscriber_.stats();
@@ -83,8 +79,7 @@ private:
     struct waiting_call {
         bytes payload;
         time_point deadline;
-        completion done;
-        std::function<bool()> is_wanted;
+        waiter<void> caller;
     };
     using call_id = std::uint64_t;
     using call_queue = std::map<call_id, waiting_call>;

@@ -56,15 +56,14 @@ PEERKIT_DECL bool pubsub_machine::try_publish(std::string_view topic, byte_view 
     return true;
 }
 
-PEERKIT_DECL void pubsub_machine::publish(std::string topic, bytes payload, duration timeout, completion done,
-                                          std::function<bool()> is_wanted) {
-    if (auto const checked = check(topic, payload); !checked) return done(checked);
-    if (try_publish(topic, payload)) return done({});
-    if (waiting_bytes_ + payload.size() + call_overhead > max_waiting_bytes_) return done(fail(data_error::queue_full));
+PEERKIT_DECL void pubsub_machine::publish(std::string topic, bytes payload, duration timeout, waiter<void> caller) {
+    if (auto const checked = check(topic, payload); !checked) return caller.complete(checked);
+    if (try_publish(topic, payload)) return caller.complete({});
+    if (waiting_bytes_ + payload.size() + call_overhead > max_waiting_bytes_)
+        return caller.complete(fail(data_error::queue_full));
     waiting_bytes_ += payload.size() + call_overhead;
     time_point const deadline = saturating_add(group_.node().now(), timeout);
-    waiting_[topic].emplace(++last_call_id_,
-                            waiting_call{std::move(payload), deadline, std::move(done), std::move(is_wanted)});
+    waiting_[topic].emplace(++last_call_id_, waiting_call{std::move(payload), deadline, std::move(caller)});
     deadlines_.emplace(std::pair{deadline, last_call_id_}, std::move(topic));
     group_.node().wake_at(deadline);
 }
@@ -127,7 +126,7 @@ PEERKIT_DECL void pubsub_machine::publish_waiting() {
     for (auto it = waiting_.begin(); it != waiting_.end();) {
         std::string const topic = it->first;
         auto const& [id, call] = *it->second.begin();
-        if (call.is_wanted && !call.is_wanted()) {
+        if (!call.caller.is_pending()) {
             complete(topic, id, fail(data_error::queue_full));
         } else if (publisher_.make_room(topic, call.payload.size(), publisher::service::reliable)) {
             publisher_.publish(topic, call.payload, publisher::service::reliable);
@@ -142,11 +141,11 @@ PEERKIT_DECL void pubsub_machine::publish_waiting() {
 
 PEERKIT_DECL void pubsub_machine::complete(std::string topic, call_id id, result<void> outcome) {
     auto const queue = waiting_.find(topic);
-    waiting_call const call = std::move(queue->second.extract(id).mapped());
+    waiting_call call = std::move(queue->second.extract(id).mapped());
     if (queue->second.empty()) waiting_.erase(queue);
     deadlines_.erase({call.deadline, id});
     waiting_bytes_ -= call.payload.size() + call_overhead;
-    call.done(outcome);
+    call.caller.complete(outcome);
 }
 
 PEERKIT_DECL std::string_view pubsub_machine::check_invariants() const {

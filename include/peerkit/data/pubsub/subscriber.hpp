@@ -56,7 +56,6 @@ public:
     PEERKIT_DECL void remove(std::string const& prefix);
     /// Acknowledges a delivered batch. Call it exactly once per batch.
     PEERKIT_DECL void confirm(received_batch const& batch);
-    PEERKIT_DECL void count(std::string const& prefix, std::uint64_t received, std::uint64_t lost);
     [[nodiscard]] std::map<std::string, prefix_stats> const& stats() const noexcept { return stats_; }
 
     PEERKIT_DECL void handle(group::request const& request, msg::batch_request batch);

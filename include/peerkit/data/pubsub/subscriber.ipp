@@ -36,15 +36,6 @@ PEERKIT_DECL void subscriber::remove(std::string const& prefix) {
     announce(removed.mapped());
 }
 
-PEERKIT_DECL void subscriber::count(std::string const& prefix, std::uint64_t received, std::uint64_t lost) {
-    counters_.received += received;
-    counters_.lost += lost;
-    if (auto const row = stats_.find(prefix); row != stats_.end()) {
-        row->second.received += received;
-        row->second.lost += lost;
-    }
-}
-
 PEERKIT_DECL void subscriber::confirm(received_batch const& batch) {
     auto const found = streams_.find({batch.prefix, batch.from});
     if (found == streams_.end()) return;
@@ -183,7 +174,13 @@ PEERKIT_DECL void subscriber::deliver_next(stream_key const& key, stream& state)
         state.next_sequence = end;
     }
     if (state.next_sequence == first) return acknowledge(state);
-    count(merged.prefix, state.next_sequence - first - merged.lost, merged.lost);
+    std::uint64_t const received = state.next_sequence - first - merged.lost;
+    counters_.received += received;
+    counters_.lost += merged.lost;
+    if (auto const row = stats_.find(merged.prefix); row != stats_.end()) {
+        row->second.received += received;
+        row->second.lost += merged.lost;
+    }
     deliver_(std::move(merged));
 }
 

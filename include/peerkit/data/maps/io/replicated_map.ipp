@@ -115,12 +115,7 @@ PEERKIT_DECL std::int64_t replicated_map::count(std::string_view counter) const 
 
 PEERKIT_DECL std::vector<std::pair<std::string, std::string>> replicated_map::list(
     std::string_view prefix, std::size_t max_keys, std::optional<std::string_view> after) const {
-    std::vector<std::pair<std::string, std::string>> page;
-    state_->machine->for_each(prefix, after.value_or(""), [&](std::string_view key, std::string_view value) {
-        if (page.size() < max_keys && key != after) page.emplace_back(key, value);
-        return page.size() < max_keys;
-    });
-    return page;
+    return state_->machine->list(prefix, max_keys, after);
 }
 
 PEERKIT_DECL std::optional<std::string> replicated_map::next_counter(std::string_view prefix,

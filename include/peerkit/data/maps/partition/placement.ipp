@@ -41,9 +41,8 @@ PEERKIT_DECL bool placement::update() {
     }
     word_hash view{0};
     for (auto const& [id, participant] : group_.members()) {
-        if (participant.parts.empty() || !participant.is_alive()) continue;
-        auto const entry = msg::placement_entry::parse(participant.parts.front());
-        if (!entry || !entry->may_have_data) continue;
+        auto const entry = participant.is_alive() ? roster::entry_of(participant) : std::nullopt;
+        if (!entry) continue;
         live_or_awaited.add(id, entry->weight, entry->zone);
         live.add(id, entry->weight, entry->zone);
         storage_nodes_.push_back({id, participant.token, entry->weight == 0});

@@ -133,9 +133,8 @@ PEERKIT_DECL std::string replication_monitor::names_of(std::vector<node_id> cons
 }
 
 PEERKIT_DECL void replication_monitor::add_option_mismatch(std::vector<map_problem>& problems) const {
-    auto const& parts = group_.find(group_.node().id())->parts;
-    auto const own = parts.empty() ? std::nullopt : msg::placement_entry::parse(parts.front());
-    if (!own || !own->may_have_data) return;
+    auto const own = roster::entry_of(*group_.find(group_.node().id()));
+    if (!own) return;
     auto const describe = [](msg::placement_entry const& entry) {
         return std::to_string(entry.replication_factor) + " copies with a write quorum of " +
                std::to_string(entry.write_quorum) + (entry.fails_on_loss ? ", failing on loss" : "");

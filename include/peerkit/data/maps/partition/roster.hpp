@@ -54,6 +54,9 @@ public:
     roster(group const& participants, map_store& store, duration wait_for_return) noexcept
         : group_{participants}, store_{store}, wait_for_return_{wait_for_return} {}
 
+    /// Returns nullopt unless the participant is a storage node.
+    [[nodiscard]] PEERKIT_DECL static std::optional<msg::placement_entry> entry_of(group::participant const& node);
+
     /// Reads the stored roster, or starts one.
     PEERKIT_DECL void load();
     /// @see msg::placement_entry::storage_id
@@ -106,8 +109,6 @@ private:
 
     PEERKIT_DECL void load_own_block(byte_reader in);
     PEERKIT_DECL void update_guess();
-    /// Returns nullopt unless the participant is a storage node.
-    [[nodiscard]] PEERKIT_DECL static std::optional<msg::placement_entry> entry_of(group::participant const& node);
     PEERKIT_DECL void add_participants();
     PEERKIT_DECL void find_replaced();
     PEERKIT_DECL void store();

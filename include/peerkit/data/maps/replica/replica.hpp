@@ -134,7 +134,7 @@ public:
     /// Removes a record without leaving a tombstone.
     PEERKIT_DECL void drop(record_key key);
     /// Stores `after`, or removes the key if it is null, bypassing the merge rules and the memory limit.
-    PEERKIT_DECL void restore(record_key key, record const* after);
+    PEERKIT_DECL void restore(std::uint64_t hash, record_key key, record const* after);
 
     /// Like `restore`, but suspends the key index. Call `finish_loading` before using it again.
     PEERKIT_DECL void load(std::uint64_t hash, record_key key, record const* after);

@@ -73,18 +73,16 @@ PEERKIT_DECL std::vector<stored_record::pointer> replica::change_writer(std::uin
     return doubtful;
 }
 
-PEERKIT_DECL void replica::drop(record_key key) { restore(key, nullptr); }
+PEERKIT_DECL void replica::drop(record_key key) { restore(hash_of(key), key, nullptr); }
 
-PEERKIT_DECL void replica::restore(record_key key, record const* after) {
-    std::uint64_t const hash = hash_of(key);
+PEERKIT_DECL void replica::restore(std::uint64_t hash, record_key key, record const* after) {
     stored_record const* const before = records_.find(hash, key);
     if (before != nullptr || after != nullptr) store(hash, before, after);
 }
 
 PEERKIT_DECL void replica::load(std::uint64_t hash, record_key key, record const* after) {
     is_loading_ = true;
-    stored_record const* const before = records_.find(hash, key);
-    if (before != nullptr || after != nullptr) store(hash, before, after);
+    restore(hash, key, after);
 }
 
 PEERKIT_DECL void replica::finish_loading() {
@@ -132,7 +130,7 @@ PEERKIT_DECL void replica::expire_next(deadline_kind kind) {
     expired.is_expiry = expired.is_expiry || !expired.is_tombstone;
     expired.is_tombstone = true;
     expired.is_ephemeral = false;
-    restore(expired.key, &expired);
+    restore(hash_of(expired.key), expired.key, &expired);
 }
 
 PEERKIT_DECL deadline_queue const& replica::earliest_queue(deadline_kind kind) const noexcept {

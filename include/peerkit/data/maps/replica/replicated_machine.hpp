@@ -54,9 +54,9 @@ public:
     [[nodiscard]] std::int64_t count(std::string_view counter) const {
         return static_cast<std::int64_t>(presence_.count(&local_, counter));
     }
-    /// Calls `visit(key, value)` for the keys with `prefix`, in order from `first`, until it returns false.
-    PEERKIT_DECL void for_each(std::string_view prefix, std::string_view first,
-                               std::function<bool(std::string_view, std::string_view)> const& visit) const;
+    /// @see net::replicated_map::list
+    [[nodiscard]] PEERKIT_DECL std::vector<std::pair<std::string, std::string>> list(
+        std::string_view prefix, std::size_t max_keys, std::optional<std::string_view> after) const;
 
     /// The next counter with `prefix` and a nonzero count, in order of length and then name.
     [[nodiscard]] PEERKIT_DECL std::optional<std::string> next_counter(std::string_view prefix,

@@ -104,14 +104,16 @@ PEERKIT_DECL result<bool> replicated_machine::expire(std::string_view key, durat
     return write(proposal, /*clock=*/0).map([] { return true; });
 }
 
-PEERKIT_DECL void replicated_machine::for_each(
-    std::string_view prefix, std::string_view first,
-    std::function<bool(std::string_view, std::string_view)> const& visit) const {
-    local_.index().for_each({std::max(prefix, first)}, [&](record const& version) {
-        if (version.key.is_counter || !version.key.text.starts_with(prefix)) return false;
+PEERKIT_DECL std::vector<std::pair<std::string, std::string>> replicated_machine::list(
+    std::string_view prefix, std::size_t max_keys, std::optional<std::string_view> after) const {
+    std::vector<std::pair<std::string, std::string>> page;
+    local_.index().for_each({std::max(prefix, after.value_or(""))}, [&](record const& version) {
+        if (page.size() == max_keys || version.key.is_counter || !version.key.text.starts_with(prefix)) return false;
         auto const value = presence_.value_of(local_, version);
-        return !value || visit(version.key.text, *value);
+        if (value && version.key.text != after) page.emplace_back(version.key.text, *value);
+        return true;
     });
+    return page;
 }
 
 PEERKIT_DECL std::optional<std::string> replicated_machine::next_counter(

@@ -263,9 +263,8 @@ PEERKIT_DECL void pubsub::report_gap(std::string_view prefix, data::topic_gap co
 PEERKIT_DECL void pubsub::start_publish(state& self, outgoing_message outgoing, completer<void> const& done) {
     self.suspend_staging();
     self.link->begin(done, [&] {
-        data::detail::waiter<void> caller = self.link->make_waiter(done);
         self.machine->publish(std::move(outgoing.topic), std::move(outgoing.payload), outgoing.timeout,
-                              std::move(caller.done), std::move(caller.is_wanted));
+                              self.link->make_waiter(done));
     });
 }
 
