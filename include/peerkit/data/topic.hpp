@@ -8,7 +8,6 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

@@ -5,7 +5,6 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/rendezvous.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -21,12 +20,10 @@
 #include <peerkit/net/node_base.hpp>
 
 #include <asio/awaitable.hpp>
-#include <asio/post.hpp>
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>

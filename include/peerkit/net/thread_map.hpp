@@ -9,10 +9,8 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/shared_map.hpp>
-#include <peerkit/net/subscription.hpp>
 
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_DATA_DETAIL_REQUEST_ROUTER_HPP
 #define PEERKIT_DATA_DETAIL_REQUEST_ROUTER_HPP
 
-#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>

@@ -10,8 +10,6 @@
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/detail/tasks.hpp>
 
-#include <asio/post.hpp>
-
 #include <algorithm>
 #include <chrono>
 

@@ -4,7 +4,6 @@
 #define PEERKIT_DATA_STREAMS_RECEIVE_BUFFER_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/error.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/data/streams/stream_messages.hpp>
 #include <peerkit/detail/config.hpp>

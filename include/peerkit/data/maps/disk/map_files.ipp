@@ -8,8 +8,6 @@
 #include <peerkit/data/maps/storage/map_loader.hpp>
 #include <peerkit/store/error.hpp>
 
-#include <cstddef>
-
 PEERKIT_BEGIN_NAMESPACE
 namespace store {
 namespace detail {

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_DATA_MAPS_PARTITION_HANDOFF_HPP
 #define PEERKIT_DATA_MAPS_PARTITION_HANDOFF_HPP
 
-#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -16,7 +15,6 @@
 #include <peerkit/data/maps/replica/map_store.hpp>
 #include <peerkit/detail/config.hpp>
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>

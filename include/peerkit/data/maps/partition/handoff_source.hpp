@@ -16,10 +16,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
 #include <string_view>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {

@@ -16,14 +16,12 @@
 #include <peerkit/data/maps/replica/presence.hpp>
 #include <peerkit/data/maps/scan_messages.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/delivery.hpp>
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>

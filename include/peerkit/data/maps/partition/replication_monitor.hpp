@@ -13,7 +13,6 @@
 #include <peerkit/detail/config.hpp>
 
 #include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>

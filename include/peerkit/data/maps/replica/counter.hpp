@@ -4,7 +4,6 @@
 #define PEERKIT_DATA_MAPS_REPLICA_COUNTER_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/maps/replica/record.hpp>
 #include <peerkit/detail/config.hpp>

@@ -6,7 +6,6 @@
 #include <peerkit/data/maps/replica/replica.hpp>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE

@@ -7,7 +7,6 @@
 #include <peerkit/data/maps/replica/replicated_machine.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <memory>
 #include <utility>

@@ -3,9 +3,7 @@
 #ifndef PEERKIT_DATA_MAPS_REPLICA_WRITE_ACKS_HPP
 #define PEERKIT_DATA_MAPS_REPLICA_WRITE_ACKS_HPP
 
-#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/maps/replica/map_machine.hpp>

@@ -6,9 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/detail/byte_sink.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
-#include <peerkit/core/error.hpp>
 #include <peerkit/data/detail/host.hpp>
-#include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <cstddef>

@@ -4,7 +4,6 @@
 #define PEERKIT_DATA_MAPS_STORAGE_MAP_LOADER_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/error.hpp>
 #include <peerkit/data/maps/replica/map_store.hpp>
 #include <peerkit/data/maps/storage/log_change.hpp>
 #include <peerkit/data/maps/storage/map_file.hpp>

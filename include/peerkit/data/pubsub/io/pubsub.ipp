@@ -11,8 +11,6 @@
 #include <peerkit/io/detail/tasks.hpp>
 #include <peerkit/net/pubsub.hpp>
 
-#include <asio/dispatch.hpp>
-#include <asio/post.hpp>
 #include <asio/this_coro.hpp>
 
 #include <algorithm>

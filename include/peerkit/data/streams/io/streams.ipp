@@ -8,8 +8,6 @@
 #include <peerkit/io/detail/tasks.hpp>
 #include <peerkit/net/streams.hpp>
 
-#include <asio/dispatch.hpp>
-
 #include <cstddef>
 #include <memory>
 #include <string_view>
