@@ -77,7 +77,7 @@ public:
     }
     /// Like `change`, for a call that returns nothing.
     template <typename Call>
-    result<void> apply(Call&& call) {
+    [[nodiscard]] result<void> apply(Call&& call) {
         return change([&] {
             std::forward<Call>(call)();
             return result<void>{};

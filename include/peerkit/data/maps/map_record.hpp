@@ -71,8 +71,8 @@ struct map_record {
     PEERKIT_DECL void write(byte_sink& out) const;
     /// Consumes one record. Returns nullopt if it is malformed.
     [[nodiscard]] PEERKIT_DECL static std::optional<map_record> read(byte_reader& in) noexcept;
-    /// Parses a message that consists of one record: a write that a replicated map pushes, or a
-    /// `replicate_record` call, which carries one from a partition's primary to another owner.
+    /// Parses a message that consists of one record: a write that a replicated map pushes, or a `replicate_record`
+    /// call, which carries one from a partition's primary to another owner.
     [[nodiscard]] static std::optional<map_record> parse(byte_view bytes) noexcept {
         byte_reader in{bytes};
         return read(in);

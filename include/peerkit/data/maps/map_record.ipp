@@ -35,8 +35,8 @@ PEERKIT_DECL void map_record::write(byte_sink& out) const {
 }
 
 PEERKIT_DECL std::optional<map_record> map_record::read(byte_reader& in) noexcept {
-    map_record parsed;
     constexpr unsigned known_flags = 0b1111;
+    map_record parsed;
     unsigned const flags = in.u8();
     bool expires = false;
     unpack_flags(flags, parsed.is_tombstone, parsed.is_ephemeral, parsed.key.is_counter, expires);

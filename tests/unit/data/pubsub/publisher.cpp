@@ -84,7 +84,7 @@ TEST_CASE("backpressure loses nothing when overlapping prefixes reach total_byte
                 std::size_t const before = topics.counters().queued_bytes;
                 was_queued = false;
                 topics.publish("t/a", tests::lone_host::bytes(size), 5s,
-                               [&](auto outcome) { was_queued = outcome.has_value(); });
+                               {[&](auto outcome) { was_queued = outcome.has_value(); }});
                 has_shrunk = topics.counters().queued_bytes < before;
             }
             CHECK_FALSE(has_shrunk);
