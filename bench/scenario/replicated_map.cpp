@@ -157,6 +157,9 @@ public:
     void begin() override {}
     void on_stop() override {}
     void on_durable() override {}
+    void read_backup_page(std::string, page_handler) override {}
+    void restore_frame(std::string, completion) override {}
+    void count_missing(std::string const&, count_handler) override {}
     [[nodiscard]] data::map_status status() const override { return {}; }
     [[nodiscard]] data::map_overview overview() const override { return {}; }
     [[nodiscard]] std::vector<data::detail::map_problem> problems() const override { return {}; }

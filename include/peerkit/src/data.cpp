@@ -13,7 +13,6 @@
 #include <peerkit/data/maps/partition/handoff.ipp>
 #include <peerkit/data/maps/partition/handoff_source.ipp>
 #include <peerkit/data/maps/partition/list_client.ipp>
-#include <peerkit/data/maps/partition/list_server.ipp>
 #include <peerkit/data/maps/partition/partition_client.ipp>
 #include <peerkit/data/maps/partition/partition_server.ipp>
 #include <peerkit/data/maps/partition/partitioned_machine.ipp>
