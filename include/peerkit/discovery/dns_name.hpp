@@ -76,15 +76,11 @@ public:
     /// Lets a run fail if a lookup has failed and the node drops all other candidates; see `set_candidate_check_in`.
     void set_candidate_check(candidate_check const& check) { lookups_.set_candidate_check(check); }
 
-    /// Returns how the lookups of the last complete run ended.
-    [[nodiscard]] lookup_counts const& statistics() const noexcept { return statistics_; }
-
 private:
     PEERKIT_DECL dns_name(dns_name_options options, std::vector<known_host> hosts);
 
     own_identity self_;
     host_lookups lookups_;
-    lookup_counts statistics_;
 };
 
 static_assert(check_strategy<dns_name>());

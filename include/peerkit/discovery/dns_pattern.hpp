@@ -55,15 +55,6 @@ struct dns_pattern_options {
     own_identity self{};            ///< left out by `drop_self`; a node needs none
 };
 
-/// What the last run of a `dns_pattern` did.
-struct dns_pattern_statistics {
-    lookup_counts names{};            ///< without names that only a wildcard has answered
-    std::size_t wildcard_dropped = 0; ///< names that only a wildcard has answered
-    bool wildcard = false;            ///< DNS answers for names that do not exist
-    bool stopped_early = false;       ///< `stop_after` names were found
-    duration took{};
-};
-
 /// Finds nodes with numbered host names, such as `node01.example.org` to `node99.example.org`. DNS cannot list names,
 /// so the strategy looks up each number, several at the same time. Gaps in the numbers are allowed.
 ///
@@ -98,16 +89,11 @@ public:
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point now);
 
-    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
+    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point);
     /// @}
 
     /// Lets a run fail if a lookup has failed and the node drops all other candidates; see `set_candidate_check_in`.
     void set_candidate_check(candidate_check const& check) { lookups_.set_candidate_check(check); }
-
-    /// Returns the names that are looked up.
-    [[nodiscard]] name_sequence const& names() const noexcept { return names_; }
-    /// Returns what the last complete run did.
-    [[nodiscard]] dns_pattern_statistics const& statistics() const noexcept { return statistics_; }
 
 private:
     static constexpr ticket bound_ticket = 0;
@@ -118,7 +104,7 @@ private:
     PEERKIT_DECL dns_pattern(dns_pattern_options options, name_sequence const& names);
 
     /// Looks up further names, and ends the run if there are none.
-    [[nodiscard]] PEERKIT_DECL step go_on(time_point now, step next);
+    [[nodiscard]] PEERKIT_DECL step go_on(step next);
     /// Returns all addresses that the probes were answered. A probe that failed has its earlier answer.
     [[nodiscard]] PEERKIT_DECL known_host wildcard() const;
     /// Returns true if the name has no answer of its own.
@@ -127,14 +113,12 @@ private:
 
     /// @param over the time for the whole run is over, so names without an outcome have failed; otherwise enough others
     ///             were found
-    [[nodiscard]] PEERKIT_DECL step finish(time_point now, bool over);
+    [[nodiscard]] PEERKIT_DECL step finish(bool over);
 
     dns_pattern_options options_;
     name_sequence names_;
     host_lookups lookups_; ///< of all names
     host_lookups probes_;  ///< of names that cannot exist
-    dns_pattern_statistics statistics_;
-    time_point began_{};
 };
 
 static_assert(check_strategy<dns_pattern>());

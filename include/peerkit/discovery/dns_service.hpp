@@ -48,14 +48,6 @@ struct dns_service_options {
     own_identity self{};    ///< left out by `drop_self`; a node needs none
 };
 
-/// What the last run of a `dns_service` did.
-struct dns_service_statistics {
-    std::size_t records = 0; ///< records used
-    std::size_t refused = 0; ///< records with an invalid host or port, or above the limit
-    lookup_counts targets{}; ///< lookups of the hosts that the records name
-    duration took{};
-};
-
 /// Sorts SRV records into the order in which to try them (RFC 2782): by priority; within one priority at random, where
 /// records with more weight tend to come first.
 ///
@@ -114,14 +106,11 @@ public:
 
     [[nodiscard]] PEERKIT_DECL step begin(time_point now);
 
-    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
+    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point);
     /// @}
 
     /// Lets a run fail if a lookup has failed and the node drops all other candidates; see `set_candidate_check_in`.
     void set_candidate_check(candidate_check const& check) { targets_.set_candidate_check(check); }
-
-    /// Returns what the last complete run did.
-    [[nodiscard]] dns_service_statistics const& statistics() const noexcept { return statistics_; }
 
 private:
     static constexpr ticket bound_ticket = 0;
@@ -141,7 +130,7 @@ private:
     [[nodiscard]] PEERKIT_DECL static known_host const* find(std::vector<known_host> const& hosts,
                                                              std::string_view name) noexcept;
 
-    [[nodiscard]] PEERKIT_DECL step finish(time_point now, bool over);
+    [[nodiscard]] PEERKIT_DECL step finish(bool over);
 
     dns_service_options options_;
     std::vector<service_record> records_; ///< usable ones, of the last answer
@@ -149,7 +138,6 @@ private:
     std::vector<label> labels_;
     std::vector<notice> told_; ///< in this run
     std::optional<error> why_; ///< there is no answer about the records
-    dns_service_statistics statistics_;
     time_point began_{};
     bool service_open_ = false;
     bool text_open_ = false;

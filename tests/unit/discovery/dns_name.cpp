@@ -61,7 +61,6 @@ TEST_CASE("every address of the name is a candidate") {
     }
     REQUIRE(report.of<resolve_name>().size() == 1);
     CHECK(report.of<resolve_name>()[0] == resolve_name{service + ".", 1s, address_families::both, 2});
-    CHECK(strategy.statistics() == discovery::lookup_counts{1, 1, 0, 0, 0, 0, 0});
 }
 
 TEST_CASE("a short name that does not exist comes with the advice to use search domains") {

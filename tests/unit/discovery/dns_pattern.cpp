@@ -71,6 +71,13 @@ texts numbered(run_report const& report) {
     }
     return asked;
 }
+/// Returns how many names were reported as answered only by a wildcard.
+std::uint64_t wildcard_names(run_report const& report) {
+    for (notice const& told : report.notices) {
+        if (told.what == discovery_error::wildcard_answer) return told.what.position();
+    }
+    return 0;
+}
 /// Every name answered like this, unless the zone knows it.
 dns_zone wildcard_zone(discovery::resolved answer) {
     dns_zone zone = small_zone();
@@ -90,11 +97,7 @@ TEST_CASE("nodes 01, 02 and 07 are found although the others do not exist") {
     CHECK(first.strategy.view() == "dns_pattern");
     CHECK(first.time_to_live == 60s);
     CHECK((*report.answer)[2].time_to_live == 0s);
-    auto const& did = strategy.statistics();
-    CHECK(did.names == discovery::lookup_counts{99, 3, 96, 0, 0, 0, 0});
-    CHECK(did.took == report.took);
-    CHECK_FALSE(did.wildcard);
-    CHECK_FALSE(did.stopped_early);
+    CHECK(numbered(report).size() == 99);
 }
 
 TEST_CASE("every name is asked for exactly once, absolute, with the time and tries of one name") {
@@ -138,7 +141,7 @@ TEST_CASE("never more names than allowed are asked for at a time, and no fewer w
         dns_pattern strategy = make({.concurrency = window});
         run_report const report = run(strategy, zone.as_world());
         CHECK(report.most_under_way == window);
-        CHECK(strategy.statistics().names.found == 3);
+        CHECK(shown(report).size() == 3);
         // 102 names in rounds of `window`, 3 ms each.
         CHECK(report.took == 3ms * ((102 + window - 1) / window));
     }
@@ -152,7 +155,7 @@ TEST_CASE("nobody is an answer where the name service says so") {
     run_report const report = run(strategy, zone.as_world());
     CHECK(shown(report).empty());
     CHECK(report.notices.empty());
-    CHECK(strategy.statistics().names.holes == 99);
+    CHECK(numbered(report).size() == 99);
 }
 
 TEST_CASE("a silent server is waited for until the bound, then the run fails") {
@@ -165,12 +168,8 @@ TEST_CASE("a silent server is waited for until the bound, then the run fails") {
     CHECK(report.answer.error() == discovery_error::timed_out);
     CHECK(report.abandoned == 16);
     CHECK(report.told(discovery_error::timed_out));
-    auto const& did = strategy.statistics();
     // Two rounds of 16 end by themselves, three names of them probes.
-    CHECK(did.names.timeouts == 29);
-    CHECK(did.names.cut_off == 70);
-    CHECK(did.names.asked == 99);
-    CHECK(did.took == 5s);
+    CHECK(numbered(report).size() == 29 + 16);
     CHECK(report.notices.size() == 2);
 }
 
@@ -182,7 +181,7 @@ TEST_CASE("what was found when the time is over counts") {
     CHECK(report.took == 5s);
     CHECK(shown(report).size() == 3);
     CHECK(report.told(discovery_error::timed_out));
-    CHECK(slow.statistics().names.cut_off == 96);
+    CHECK(report.abandoned == 96 + 3); // names and probes
     REQUIRE(report.notices.size() == 1);
     CHECK(report.notices[0].what.position() == 5000);
     CHECK(report.notices[0].text == "tw_node*.example.org");
@@ -195,7 +194,7 @@ TEST_CASE("a world in which nothing is ever done ends at the bound") {
     REQUIRE_FALSE(report.answer);
     CHECK(report.answer.error() == discovery_error::timed_out);
     CHECK(report.answer.error().position() == 700);
-    CHECK(strategy.statistics().names.cut_off == 99);
+    CHECK(report.abandoned == 16);
 }
 
 TEST_CASE("servers that fail for every name make the run fail, with how many") {
@@ -208,7 +207,6 @@ TEST_CASE("servers that fail for every name make the run fail, with how many") {
     CHECK(report.answer.error().position() == 2);
     REQUIRE(report.notices.size() == 1);
     CHECK(report.notices[0].text == "tw_node*.example.org: 99 of 99 (tw_node01, tw_node02, tw_node03, ...)");
-    CHECK(strategy.statistics().names.server_failures == 99);
 }
 
 TEST_CASE("one name that could not be told is enough not to know that nobody is there") {
@@ -240,7 +238,7 @@ TEST_CASE("a name keeps its last good answer while the server fails or is silent
         CHECK(report.told(discovery_error::timed_out));
         CHECK(report.notices[0].text == "tw_node*.example.org: 1 of 99 (tw_node01); using cached addresses for 1");
         CHECK(report.answer->front().time_to_live == 0s);
-        CHECK(strategy.statistics().names.remembered == 2);
+        CHECK(report.notices.at(1).text == "tw_node*.example.org: 1 of 99 (tw_node07); using cached addresses for 1");
     }
     // The whole server is away: nobody is lost, and the run does not fail.
     dns_zone dead;
@@ -274,8 +272,6 @@ TEST_CASE("the search stops when enough are found, and what is under way is drop
     dns_pattern strategy = make({.stop_after = 4});
     run_report const report = run(strategy, zone.as_world());
     CHECK(shown(report).size() == 4);
-    CHECK(strategy.statistics().stopped_early);
-    CHECK(strategy.statistics().names == discovery::lookup_counts{4, 4, 0, 0, 0, 0, 0});
     CHECK(report.abandoned > 1);
     CHECK(numbered(report).size() < 40);
     CHECK(report.notices.empty());
@@ -284,16 +280,17 @@ TEST_CASE("the search stops when enough are found, and what is under way is drop
     // Fewer than wanted: all are asked for.
     dns_pattern greedy = make({.stop_after = 4});
     dns_zone const few = small_zone();
-    CHECK(shown(run(greedy, few.as_world())).size() == 3);
-    CHECK_FALSE(greedy.statistics().stopped_early);
+    run_report const whole = run(greedy, few.as_world());
+    CHECK(shown(whole).size() == 3);
+    CHECK(numbered(whole).size() == 99);
 }
 
 TEST_CASE("answers of a wildcard and this node itself are not enough") {
     dns_zone zone = wildcard_zone(addresses({"198.51.100.1"}));
     dns_pattern strategy = make({.stop_after = 3});
-    CHECK(shown(run(strategy, zone.as_world())).size() == 4); // the wildcard's address, too
-    CHECK(strategy.statistics().names.found == 3);
-    CHECK(strategy.statistics().wildcard_dropped > 0);
+    run_report const report = run(strategy, zone.as_world());
+    CHECK(shown(report).size() == 4); // the wildcard's address, too
+    CHECK(wildcard_names(report) > 0);
 
     // Nor while it is not known yet that it is a wildcard.
     auto const late_probes = [&](discovery::effect const& wanted, time_point now) {
@@ -304,16 +301,23 @@ TEST_CASE("answers of a wildcard and this node itself are not enough") {
     };
     dns_pattern patient = make({.stop_after = 3});
     CHECK(shown(run(patient, late_probes)).size() == 4);
-    CHECK(patient.statistics().names.found == 3);
 
     dns_zone const few = small_zone();
     discovery::own_identity const me{.addresses = {ip("192.0.2.1")}, .port = 9000, .id = {}};
-    dns_pattern me_too = make({.stop_after = 3, .self = me});
-    CHECK(shown(run(me_too, few.as_world())).size() == 2);
-    CHECK_FALSE(me_too.statistics().stopped_early);
-    dns_pattern elsewhere = make({.stop_after = 3});
-    CHECK(shown(run(elsewhere, few.as_world())).size() == 3);
-    CHECK(elsewhere.statistics().stopped_early);
+    auto const late_gaps = [&](discovery::effect const& wanted, time_point now) {
+        auto reply = few(wanted, now);
+        if (std::holds_alternative<error>(reply->what) && is_numbered(std::get<resolve_name>(wanted).host))
+            reply->after = 1s;
+        return reply;
+    };
+    dns_pattern me_too = make({.concurrency = 200, .stop_after = 3, .self = me});
+    run_report const whole = run(me_too, late_gaps);
+    CHECK(shown(whole).size() == 2);
+    CHECK(whole.took == 1s);
+    dns_pattern elsewhere = make({.concurrency = 200, .stop_after = 3});
+    run_report const early = run(elsewhere, late_gaps);
+    CHECK(shown(early).size() == 3);
+    CHECK(early.took == 3ms);
 }
 
 TEST_CASE("of a wildcard's answers one candidate is kept, and real names stay") {
@@ -327,9 +331,6 @@ TEST_CASE("of a wildcard's answers one candidate is kept, and real names stay") 
     REQUIRE(report.notices.size() == 1);
     CHECK(report.notices[0].what.position() == 96);
     CHECK(report.notices[0].text == "tw_node*.example.org");
-    CHECK(strategy.statistics().wildcard);
-    CHECK(strategy.statistics().wildcard_dropped == 96);
-    CHECK(strategy.statistics().names == discovery::lookup_counts{3, 3, 0, 0, 0, 0, 0});
 }
 
 TEST_CASE("a wildcard that answers with a changing part of its addresses is recognised") {
@@ -348,7 +349,7 @@ TEST_CASE("a wildcard that answers with a changing part of its addresses is reco
     };
     dns_pattern strategy = make({});
     run_report const report = run(strategy, world);
-    CHECK(strategy.statistics().wildcard_dropped == 96);
+    CHECK(wildcard_names(report) == 96);
     CHECK(report.answer->size() == 6);
 }
 
@@ -357,7 +358,7 @@ TEST_CASE("a name with an address of its own beside the wildcard's is kept whole
     zone.names[name_of(9)] = addresses({"198.51.100.1", "2001:db8::9"});
     dns_pattern strategy = make({});
     run_report const report = run(strategy, zone.as_world());
-    CHECK(strategy.statistics().names.found == 4);
+    CHECK(wildcard_names(report) == 95);
     CHECK(shown(report)[3] == "tw_node09 198.51.100.1:9000,[2001:db8::9]:9000");
     // The wildcard's own candidate has an address of this one and is merged into it.
     CHECK(report.answer->size() == 4);
@@ -371,7 +372,6 @@ TEST_CASE("names answered by a wildcard are not remembered as nodes when it is g
     run_report const report = run(strategy, after.as_world());
     CHECK(shown(report).size() == 3);
     CHECK(report.notices.empty());
-    CHECK_FALSE(strategy.statistics().wildcard);
 }
 
 TEST_CASE("a wildcard stays known while the probes for it fail") {
@@ -384,8 +384,9 @@ TEST_CASE("a wildcard stays known while the probes for it fail") {
         if (lookup != nullptr && !is_numbered(lookup->host)) reply->what = server_failed;
         return reply;
     };
-    CHECK(shown(run(strategy, probes_fail)).size() == 4);
-    CHECK(strategy.statistics().wildcard_dropped == 96);
+    run_report const report = run(strategy, probes_fail);
+    CHECK(shown(report).size() == 4);
+    CHECK(wildcard_names(report) == 96);
 }
 
 TEST_CASE("a wildcard is recognised when the time is over before every probe is answered") {
@@ -401,7 +402,7 @@ TEST_CASE("a wildcard is recognised when the time is over before every probe is 
     CHECK(report.took == 5s);
     CHECK(shown(report).size() == 4);
     CHECK(report.told(discovery_error::wildcard_answer));
-    CHECK(strategy.statistics().wildcard_dropped == 96);
+    CHECK(wildcard_names(report) == 96);
 }
 
 TEST_CASE("the probes cannot exist: letters twice, and a number out of range") {
@@ -431,8 +432,9 @@ TEST_CASE("the probes cannot exist: letters twice, and a number out of range") {
 TEST_CASE("without looking for wildcards all names of one are one place") {
     dns_zone const zone = wildcard_zone(addresses({"198.51.100.1"}));
     dns_pattern strategy = make({.detect_wildcard = false});
-    CHECK(shown(run(strategy, zone.as_world())).size() == 4);
-    CHECK(strategy.statistics().names.found == 99);
+    run_report const report = run(strategy, zone.as_world());
+    CHECK(shown(report).size() == 4);
+    CHECK(report.notices.empty());
 }
 
 TEST_CASE("every name is looked up, and only the addresses of self are left out") {
@@ -518,8 +520,9 @@ TEST_CASE("a run that is abandoned leaves nothing behind") {
     CHECK(next.requests().size() == 17);
     next = strategy.resume(1, no_such_name, time_point{1ms});
     CHECK(next.requests().size() == 1);
-    CHECK(shown(run(strategy, zone.as_world())).size() == 3);
-    CHECK(strategy.statistics().names.asked == 99);
+    run_report const report = run(strategy, zone.as_world());
+    CHECK(shown(report).size() == 3);
+    CHECK(numbered(report).size() == 99);
 }
 
 TEST_CASE("an outcome nobody asked for ends the run") {
@@ -561,9 +564,11 @@ TEST_CASE("options that cannot be meant are refused by name") {
     CHECK(refused({.pattern = good, .max_addresses = 0}) == refusal{discovery_error::bad_option, "max_addresses"});
     CHECK(refused({.pattern = good, .numbers = {.first = 1, .last = 5000}}) ==
           refusal{discovery_error::too_large, "numbers"});
-    auto const parts = dns_pattern::create({.prefix = "n", .domain = "x.org"});
+    auto parts = dns_pattern::create({.prefix = "n", .domain = "x.org"});
     REQUIRE(parts);
-    CHECK(parts->names().text() == "n*.x.org");
+    dns_zone zone;
+    zone.names["n07.x.org."] = addresses({"192.0.2.7"});
+    CHECK(shown(run(*parts, zone.as_world())) == texts{"n07 192.0.2.7:9000"});
 }
 
 TEST_CASE("the bound is never passed, whatever the world does") {
@@ -590,9 +595,7 @@ TEST_CASE("the bound is never passed, whatever the world does") {
             run_report const report = run(strategy, world);
             CHECK(report.took <= 5s);
             CHECK(report.most_under_way <= window);
-            auto const& c = strategy.statistics().names;
-            CHECK(c.asked == c.found + c.holes + c.server_failures + c.timeouts + c.cut_off);
-            CHECK(c.asked + strategy.statistics().wildcard_dropped <= 99);
+            CHECK(report.of<resolve_name>().size() <= 99 + 3);
         }
     }
 }

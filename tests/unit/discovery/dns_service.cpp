@@ -92,9 +92,7 @@ TEST_CASE("hosts come in the order of their priorities, with the ports of their 
         CHECK(lookup == resolve_name{lookup.host, 1s, address_families::both, 2});
         CHECK(lookup.host.ends_with(".example.org."));
     }
-    CHECK(strategy.statistics().records == 3);
-    CHECK(strategy.statistics().targets == discovery::lookup_counts{3, 3, 0, 0, 0, 0, 0});
-    CHECK(strategy.statistics().took == 6ms);
+    CHECK(report.of<resolve_name>().size() == 3);
 }
 
 TEST_CASE("within a priority a record comes first as often as its weight says") {
@@ -235,7 +233,6 @@ TEST_CASE("a name without records is nobody, and earlier records are forgotten")
     run_report const report = run(strategy, zone.as_world());
     CHECK(shown(report).empty());
     CHECK(report.told(discovery_error::unresolved));
-    CHECK(strategy.statistics().records == 0);
     zone.services[service + "."] = server_failed;
     CHECK_FALSE(run(strategy, zone.as_world()).answer);
     // A run that failed is over and done with.
@@ -289,7 +286,6 @@ TEST_CASE("a host that cannot be told keeps its addresses, one that does not exi
     CHECK(report.told(discovery_error::server_failed));
     CHECK(report.told(discovery_error::timed_out));
     CHECK(report.told(discovery_error::unresolved));
-    CHECK(strategy.statistics().targets == discovery::lookup_counts{3, 0, 1, 1, 1, 0, 2});
 }
 
 TEST_CASE("records whose hosts all do not exist are nobody; hosts that could not be told make the run fail") {
@@ -313,7 +309,7 @@ TEST_CASE("the run ends at its bound, with what is known by then") {
     CHECK(report.took == 5s);
     CHECK(shown(report) == texts{"a.example.org 192.0.2.1:9001", "c.example.org 192.0.2.3:9003"});
     CHECK(report.told(discovery_error::timed_out));
-    CHECK(strategy.statistics().targets.cut_off == 1);
+    CHECK(report.abandoned == 1);
 
     auto const nothing = [](auto const&, auto) { return std::nullopt; };
     run_report const silent = run(strategy, nothing);
@@ -348,9 +344,9 @@ TEST_CASE("records that cannot be used are left out; an answer of nothing else i
     mixed.records.push_back(record(0, 0, 9000, "."));
     zone.services[service + "."] = mixed;
     dns_service strategy = make();
-    CHECK(shown(run(strategy, zone.as_world())).size() == 3);
-    CHECK(strategy.statistics().refused == 4);
-    CHECK(strategy.statistics().records == 3);
+    run_report const usable = run(strategy, zone.as_world());
+    CHECK(shown(usable).size() == 3);
+    CHECK(usable.of<resolve_name>().size() == 3);
 
     zone.services[service + "."] = service_records{{record(0, 0, 0, "b.example.org")}};
     run_report const kept = run(strategy, zone.as_world());
@@ -377,7 +373,6 @@ TEST_CASE("of too many records the most important ones are kept") {
     run_report const report = run(strategy, zone.as_world());
     CHECK(shown(report) == texts{"h299.org 192.0.2.1:9000"});
     CHECK(report.of<resolve_name>().size() == 10);
-    CHECK(strategy.statistics().refused == 290);
     REQUIRE(report.told(discovery_error::too_large));
     CHECK(report.notices[0].what.position() == 300);
 }
@@ -507,11 +502,7 @@ TEST_CASE("whatever the world does, runs end in time and count every host") {
             run_report const report = run(strategy, world);
             CHECK(report.took <= 5s);
             CHECK(report.most_under_way <= window + 2);
-            auto const& did = strategy.statistics();
-            auto const& c = did.targets;
-            CHECK(c.asked == c.found + c.holes + c.server_failures + c.timeouts + c.cut_off);
-            CHECK(c.asked <= 30);
-            CHECK(did.records <= 30);
+            CHECK(report.of<resolve_name>().size() <= 30);
         }
     }
 }

@@ -43,7 +43,6 @@ PEERKIT_DECL step dns_name::begin(time_point) {
 PEERKIT_DECL step dns_name::resume(ticket which, outcome got, time_point) {
     if (!lookups_.take(which, got)) return step::failed(discovery_error::unexpected_answer);
     if (!lookups_.finished()) return step::wait();
-    statistics_ = lookups_.counts();
     std::vector<candidate> found;
     for (known_host const& host : lookups_.hosts()) lookups_.add_candidates(found, host, host.port);
     step last = lookups_.finish(std::move(found), self_, name());

@@ -35,8 +35,6 @@ PEERKIT_DECL result<dns_pattern> dns_pattern::create(dns_pattern_options options
 }
 
 PEERKIT_DECL step dns_pattern::begin(time_point now) {
-    statistics_ = {};
-    began_ = now;
     seeded_rng rng = rng_of_run(options_.seed, options_.self, now);
     lookups_.begin();
     lookups_.shuffle(rng);
@@ -47,16 +45,15 @@ PEERKIT_DECL step dns_pattern::begin(time_point now) {
         probes_.rename(2, std::string{names_.strange_number(rng(), buffer)});
     }
     probes_.begin();
-    return go_on(now, step::ask(wait_until{saturating_add(now, options_.bound)}, bound_ticket));
+    return go_on(step::ask(wait_until{saturating_add(now, options_.bound)}, bound_ticket));
 }
 
-PEERKIT_DECL step dns_pattern::resume(ticket which, outcome got, time_point now) {
-    if (which == bound_ticket) return finish(now, true);
+PEERKIT_DECL step dns_pattern::resume(ticket which, outcome got, time_point) {
+    if (which == bound_ticket) return finish(true);
     if (!probes_.take(which, got) && !lookups_.take(which, got)) {
         return step::failed(discovery_error::unexpected_answer);
     }
-    statistics_.stopped_early = enough();
-    return statistics_.stopped_early ? finish(now, false) : go_on(now, step::wait());
+    return enough() ? finish(false) : go_on(step::wait());
 }
 
 PEERKIT_DECL dns_pattern::dns_pattern(dns_pattern_options options, name_sequence const& names)
@@ -80,10 +77,10 @@ PEERKIT_DECL dns_pattern::dns_pattern(dns_pattern_options options, name_sequence
     probes_.assign(std::vector<known_host>(first_name_ticket - first_probe_ticket));
 }
 
-PEERKIT_DECL step dns_pattern::go_on(time_point now, step next) {
+PEERKIT_DECL step dns_pattern::go_on(step next) {
     probes_.ask(next, options_.concurrency - lookups_.pending());
     lookups_.ask(next, options_.concurrency - probes_.pending());
-    return probes_.finished() && lookups_.finished() ? finish(now, false) : std::move(next);
+    return probes_.finished() && lookups_.finished() ? finish(false) : std::move(next);
 }
 
 PEERKIT_DECL known_host dns_pattern::wildcard() const {
@@ -117,24 +114,21 @@ PEERKIT_DECL bool dns_pattern::enough() const {
     return static_cast<std::size_t>(std::count_if(hosts.begin(), hosts.end(), counts)) >= options_.stop_after;
 }
 
-PEERKIT_DECL step dns_pattern::finish(time_point now, bool over) {
+PEERKIT_DECL step dns_pattern::finish(bool over) {
     if (over) lookups_.cut_off(run_timed_out(options_.bound));
     known_host const any = wildcard();
     std::vector<candidate> found;
+    std::size_t dropped = 0;
     for (std::size_t i = 0; i < lookups_.hosts().size(); ++i) {
         known_host const& host = lookups_.hosts()[i];
         if (!host.ended() || host.addresses.empty()) continue;
         if (answered_by(any, host)) {
-            ++statistics_.wildcard_dropped;
+            ++dropped;
             lookups_.forget(i);
         } else {
             lookups_.add_candidates(found, host, options_.port);
         }
     }
-    statistics_.names = lookups_.counts();
-    statistics_.wildcard = !any.addresses.empty();
-    statistics_.took = now - began_;
-    std::size_t const dropped = statistics_.wildcard_dropped;
     if (dropped != 0) lookups_.add_candidates(found, any, options_.port);
     step last = lookups_.finish(std::move(found), options_.self, any.name);
     if (dropped == 0) return last;

@@ -37,7 +37,6 @@ PEERKIT_DECL result<dns_service> dns_service::create(dns_service_options options
 }
 
 PEERKIT_DECL step dns_service::begin(time_point now) {
-    statistics_ = {};
     began_ = now;
     told_.clear();
     why_.reset();
@@ -50,13 +49,13 @@ PEERKIT_DECL step dns_service::begin(time_point now) {
     return next;
 }
 
-PEERKIT_DECL step dns_service::resume(ticket which, outcome got, time_point now) {
-    if (which == bound_ticket) return finish(now, true);
+PEERKIT_DECL step dns_service::resume(ticket which, outcome got, time_point) {
+    if (which == bound_ticket) return finish(true);
     if (which == service_ticket && service_open_) {
         service_open_ = false;
         take_service(got);
         // Nothing to look up: the labels of nobody do not matter.
-        if (records_.empty()) return finish(now, false);
+        if (records_.empty()) return finish(false);
     } else if (which == text_ticket && text_open_) {
         text_open_ = false;
         take_text(got);
@@ -66,7 +65,7 @@ PEERKIT_DECL step dns_service::resume(ticket which, outcome got, time_point now)
     step next = step::wait();
     if (!service_open_) targets_.ask(next, options_.concurrency);
     bool const done = !service_open_ && !text_open_ && targets_.finished();
-    return done ? finish(now, false) : std::move(next);
+    return done ? finish(false) : std::move(next);
 }
 
 PEERKIT_DECL dns_service::dns_service(dns_service_options options)
@@ -108,7 +107,6 @@ PEERKIT_DECL void dns_service::take_records(std::vector<service_record>& got) {
     std::size_t const all = got.size();
     std::erase_if(got, [](service_record const& r) { return r.target.empty() || r.target == "."; });
     bool const withdrawn = got.empty() && all != 0;
-    std::size_t const named = got.size();
     std::erase_if(got, [](service_record const& r) {
         return r.port == 0 || (!is_host(r.target) && !host_lookups::address_in(r.target));
     });
@@ -119,7 +117,6 @@ PEERKIT_DECL void dns_service::take_records(std::vector<service_record>& got) {
         tell(notice::severity::warning, {discovery_error::too_large, got.size(), "SRV"}, "");
         got.resize(options_.max_records);
     }
-    statistics_.refused = named - got.size();
     records_ = std::move(got);
     if (withdrawn) tell(notice::severity::info, {discovery_error::unresolved, 0, "target"}, "");
 
@@ -147,7 +144,7 @@ PEERKIT_DECL known_host const* dns_service::find(std::vector<known_host> const& 
     return at == hosts.end() ? nullptr : &*at;
 }
 
-PEERKIT_DECL step dns_service::finish(time_point now, bool over) {
+PEERKIT_DECL step dns_service::finish(bool over) {
     if (over && service_open_) keep_records(run_timed_out(options_.bound));
     if (over) targets_.cut_off(run_timed_out(options_.bound));
     seeded_rng rng = rng_of_run(options_.seed, options_.self, began_);
@@ -159,9 +156,6 @@ PEERKIT_DECL step dns_service::finish(time_point now, bool over) {
         like.labels = labels_;
         targets_.add_candidates(found, *find(targets_.hosts(), r.target), r.port, std::move(like));
     }
-    statistics_.records = records_.size();
-    statistics_.targets = targets_.counts();
-    statistics_.took = now - began_;
     step last = targets_.finish(std::move(found), options_.self, options_.service, std::exchange(told_, {}));
     if (why_ && (!last.answer() || !targets_.has_peer(*last.answer()))) last.answer() = fail(*why_);
     return last;

@@ -10,7 +10,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
-#include <peerkit/discovery/detail/lookup_counts.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
@@ -120,7 +119,6 @@ public:
     /// @param like has the labels, the name if it differs, and the longest time to live if it is limited
     PEERKIT_DECL void add_candidates(std::vector<candidate>& found, known_host const& host, std::uint16_t port,
                                      candidate like = {}) const;
-    [[nodiscard]] PEERKIT_DECL lookup_counts counts() const noexcept;
     /// Returns lookups of the names that had no answer in time and have no addresses. As watches of a run, they start
     /// the next one when an answer arrives: if a name server is dead, the C library asks the next one after 5 s.
     [[nodiscard]] PEERKIT_DECL std::vector<effect> late() const;
@@ -139,8 +137,7 @@ public:
 private:
     [[nodiscard]] PEERKIT_DECL std::string_view shown(known_host const& host) const noexcept;
     PEERKIT_DECL void note(known_host& host, outcome const& got) const;
-    PEERKIT_DECL void report(std::vector<notice>& notices, lookup_end end, std::string_view subject,
-                             std::size_t asked) const;
+    PEERKIT_DECL void report(std::vector<notice>& notices, lookup_end end, std::string_view subject) const;
 
     host_lookup_options options_;
     candidate_check check_; ///< empty without a node

@@ -96,22 +96,6 @@ PEERKIT_DECL void host_lookups::add_candidates(std::vector<candidate>& found, kn
     }
 }
 
-PEERKIT_DECL lookup_counts host_lookups::counts() const noexcept {
-    auto const number = [this](auto is) {
-        return static_cast<std::size_t>(std::count_if(hosts_.begin(), hosts_.end(), is));
-    };
-    auto const ended = [&number](lookup_end end) {
-        return number([end](known_host const& h) { return h.end == end; });
-    };
-    return {.asked = number([](known_host const& h) { return h.ended(); }),
-            .found = ended(lookup_end::found),
-            .holes = ended(lookup_end::hole),
-            .server_failures = ended(lookup_end::server_failed),
-            .timeouts = ended(lookup_end::timed_out),
-            .cut_off = ended(lookup_end::cut_off),
-            .remembered = number([](known_host const& h) { return h.ended() && h.remembered(); })};
-}
-
 PEERKIT_DECL std::vector<effect> host_lookups::late() const {
     std::vector<effect> all;
     for (known_host const& host : hosts_) {
@@ -130,17 +114,21 @@ PEERKIT_DECL bool host_lookups::has_peer(std::span<candidate const> found) const
 
 PEERKIT_DECL step host_lookups::finish(std::vector<candidate> found, own_identity const& self, std::string_view subject,
                                        std::vector<notice> notices) const {
-    lookup_counts const all = counts();
     for (lookup_end const kind :
          {lookup_end::server_failed, lookup_end::timed_out, lookup_end::cut_off, lookup_end::hole}) {
-        report(notices, kind, subject, all.asked);
+        report(notices, kind, subject);
     }
     static_cast<void>(merge_duplicates(found));
     static_cast<void>(drop_self(found, self));
-    if (all.certain() || has_peer(found)) return step::found(std::move(found)).with(std::move(notices));
-    lookup_end const most = all.server_failures >= all.timeouts + all.cut_off ? lookup_end::server_failed
-                            : all.timeouts >= all.cut_off                     ? lookup_end::timed_out
-                                                                              : lookup_end::cut_off;
+    auto const count = [this](lookup_end end) { return std::ranges::count(hosts_, end, &known_host::end); };
+    auto const failures = count(lookup_end::server_failed);
+    auto const timeouts = count(lookup_end::timed_out);
+    auto const unfinished = count(lookup_end::cut_off);
+    bool const all_answered = failures + timeouts + unfinished == 0;
+    if (all_answered || has_peer(found)) return step::found(std::move(found)).with(std::move(notices));
+    lookup_end const most = failures >= timeouts + unfinished ? lookup_end::server_failed
+                            : timeouts >= unfinished          ? lookup_end::timed_out
+                                                              : lookup_end::cut_off;
     auto const first =
         std::find_if(hosts_.begin(), hosts_.end(), [most](known_host const& h) { return h.end == most; });
     return step::failed(first->why).with(std::move(notices));
@@ -179,8 +167,7 @@ PEERKIT_DECL void host_lookups::note(known_host& host, outcome const& got) const
     }
 }
 
-PEERKIT_DECL void host_lookups::report(std::vector<notice>& notices, lookup_end end, std::string_view subject,
-                                       std::size_t asked) const {
+PEERKIT_DECL void host_lookups::report(std::vector<notice>& notices, lookup_end end, std::string_view subject) const {
     constexpr std::size_t most_shown = 3;
     std::size_t size = 0, remembered = 0;
     std::optional<error> why;
@@ -199,6 +186,7 @@ PEERKIT_DECL void host_lookups::report(std::vector<notice>& notices, lookup_end 
                             return h.end == lookup_end::asked || h.end == lookup_end::cut_off;
                         });
     if (!varies) {
+        auto const asked = std::ranges::count_if(hosts_, &known_host::ended);
         text.append(": ").append(std::to_string(size)).append(" of ").append(std::to_string(asked));
         text.append(" (").append(names).append(size > most_shown ? ", ...)" : ")");
         if (remembered != 0) text.append("; using cached addresses for ").append(std::to_string(remembered));

@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 #include <support/dns_zone.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -57,6 +58,10 @@ texts ask(host_lookups& lookups, std::size_t most = 1000) {
     lookups.ask(next, most);
     return asked_by(next);
 }
+/// Returns the number of names whose lookup has ended in this way.
+std::ptrdiff_t count_ended(host_lookups const& lookups, lookup_end end) {
+    return std::ranges::count(lookups.hosts(), end, &known_host::end);
+}
 /// A run in which the first names have these outcomes.
 void run(host_lookups& lookups, std::initializer_list<outcome> outcomes) {
     lookups.begin();
@@ -89,7 +94,7 @@ TEST_CASE("names are looked up in their order, and never more than allowed at th
     CHECK_FALSE(lookups.finished());
     CHECK(lookups.take(10, got));
     CHECK(lookups.finished());
-    CHECK(lookups.counts().asked == 3);
+    CHECK(count_ended(lookups, lookup_end::found) == 3);
 }
 
 TEST_CASE("a shuffled run looks up every name once") {
@@ -110,7 +115,8 @@ TEST_CASE("a name that is an address is its own answer") {
     host_lookups lookups = lookups_of({"192.0.2.7", "192.0.2.8.", "2001:db8::7", "0.0.0.0"});
     CHECK(ask(lookups).empty());
     CHECK(lookups.finished());
-    CHECK(lookups.counts() == discovery::lookup_counts{4, 3, 1, 0, 0, 0, 0});
+    CHECK(count_ended(lookups, lookup_end::found) == 3);
+    CHECK(count_ended(lookups, lookup_end::hole) == 1);
     CHECK(lookups.hosts()[1].has(ip("192.0.2.8")));
 }
 
@@ -202,8 +208,6 @@ TEST_CASE("lookups are counted, and each kind of failure has one notice") {
     run(lookups, {here, server_failed, server_failed, server_failed, server_failed, no_answer, no_such_name});
     lookups.cut_off(discovery::run_timed_out(5s));
     CHECK(lookups.finished());
-    CHECK(lookups.counts() == discovery::lookup_counts{8, 1, 1, 4, 1, 1, 4});
-    CHECK_FALSE(lookups.counts().certain());
 
     step const last = lookups.finish({}, {}, "x*.org", {{notice::severity::info, no_answer, "before"}});
     REQUIRE(last.ended());
@@ -271,7 +275,8 @@ TEST_CASE("a name that is taken out of a run is neither counted nor remembered")
     host_lookups lookups = lookups_of({"a", "b"});
     run(lookups, {addresses({"192.0.2.1"}), addresses({"192.0.2.2"})});
     lookups.forget(0);
-    CHECK(lookups.counts().asked == 1);
+    CHECK_FALSE(lookups.hosts()[0].ended());
+    CHECK(lookups.hosts()[1].ended());
     CHECK(lookups.hosts()[0].addresses.empty());
 }
 
