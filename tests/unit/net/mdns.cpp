@@ -124,8 +124,10 @@ TEST_CASE("two nodes of one name on one machine end up with two, and both are fo
 TEST_CASE("a browse ends when the answers are in, without listening for as long as it may") {
     world w;
     world::process one{w, 1, w.options()}, two{w, 2, w.options()};
-    REQUIRE(one.link->publish(node(9001)));
-    REQUIRE(eventually(w.loop, [&] { return one.link->counters().sent >= 5; })); // probes and announcements
+    auto const id = one.link->publish(node(9001));
+    REQUIRE(id);
+    // Until its probes and announcements are sent.
+    REQUIRE(eventually(w.loop, [&] { return one.link->published(*id)->next_deadline() == peerkit::never; }));
     discovery::browse_services wanted{"_peerkit._udp", 1h};
     for (int i = 0; i < 2; ++i) { // from the link, then from the cache
         std::optional<result<service_instances>> got;
@@ -151,11 +153,8 @@ TEST_CASE("a link hosts several publications and finds them itself") {
     REQUIRE(one.link->publish(node(9002)));
     auto const found = w.browse_until(one, at_least(2));
     CHECK(found.instances[0].instance != found.instances[1].instance);
-    CHECK(one.link->browsing("_peerkit._udp")->size() == 2);
-    CHECK(one.link->browsing("_other._udp") == nullptr);
+    CHECK(found.instances.size() == 2);
     CHECK(one.link->interfaces().size() == 1);
-    CHECK(one.link->counters().sent != 0);
-    CHECK(one.link->counters().received != 0);
 }
 
 TEST_CASE("the stop says goodbye, ends a browse at once, and leaves nothing under way") {

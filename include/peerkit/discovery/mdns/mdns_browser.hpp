@@ -34,13 +34,6 @@ struct mdns_browser_options {
     mdns_cache_limits limits{};
 };
 
-/// What an `mdns_browser` has sent and refused.
-struct mdns_browser_counters {
-    std::uint64_t malformed = 0;    ///< packets that are not valid DNS messages
-    std::uint64_t not_believed = 0; ///< answers from outside the local network or from another port
-    std::uint64_t queries = 0;      ///< packets sent
-};
-
 /// Finds the instances of one service on the local network (RFC 6762, 6763). It does no I/O: pass it each packet that
 /// arrives, and call `tick` when `next_deadline` has come. `net::mdns_link` does that with sockets. Not thread-safe.
 ///
@@ -98,16 +91,10 @@ public:
     void receive(byte_view packet, mdns_origin const& origin, time_point now, Send&& send) {
         if (!contains(interfaces_, origin.nic)) return;
         auto const message = wire::dns_message_view::parse(packet);
-        if (!message) {
-            ++counted_.malformed;
-            return;
-        }
+        if (!message) return;
         if (!message->header().is_response() || message->header().opcode() != 0 || message->header().code() != 0)
             return;
-        if (!may_be_believed(origin, port_)) {
-            ++counted_.not_believed;
-            return;
-        }
+        if (!may_be_believed(origin, port_)) return;
         auto const later = static_cast<std::uint16_t>(uniform(*random_, std::uint64_t{0x10000}));
         cache_.take(*message, origin, now, soon(now), later);
         tick(now, send);
@@ -148,8 +135,6 @@ public:
     }
     /// Returns the number of instances on all interfaces, including those whose address is not yet known.
     [[nodiscard]] std::size_t size() const noexcept { return cache_.size(); }
-    /// Returns what the browser has sent and refused.
-    [[nodiscard]] mdns_browser_counters const& counters() const noexcept { return counted_; }
     /// Returns the records that the browser has received.
     [[nodiscard]] mdns_cache const& cache() const noexcept { return cache_; }
 
@@ -200,7 +185,6 @@ private:
     /// Sends the packet and begins the next one.
     template <MdnsSend Send>
     void flush(std::uint32_t nic, wire::dns_writer& out, Send& send) {
-        ++counted_.queries;
         send(mdns_destination{nic, {}}, out.written());
         out = wire::dns_writer{room_, {}};
     }
@@ -211,7 +195,6 @@ private:
     std::vector<std::byte> room_;
     mdns_cache cache_;
     std::vector<std::uint32_t> interfaces_;
-    mdns_browser_counters counted_;
     duration interval_ = first_interval;
     time_point next_query_ = never;
     time_point asked_ = time_point::min();

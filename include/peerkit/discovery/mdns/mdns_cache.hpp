@@ -34,14 +34,6 @@ struct mdns_cache_limits {
     std::size_t max_text = 1300;      ///< size in bytes of the text of one instance
 };
 
-/// What an `mdns_cache` has accepted and removed.
-struct mdns_cache_counters {
-    std::uint64_t answers = 0;  ///< records of the service that were accepted
-    std::uint64_t refused = 0;  ///< instances, addresses and texts above a limit
-    std::uint64_t goodbyes = 0; ///< records that their node has withdrawn
-    std::uint64_t expired = 0;  ///< instances that expired
-};
-
 /// The instances of one service, separately for each interface. `mdns_browser` uses it to store answers and to find out
 /// what to ask for. Not thread-safe.
 ///
@@ -49,7 +41,7 @@ struct mdns_cache_counters {
 /// @code
 /// auto browser = discovery::mdns_browser<seeded_rng>::make({}, rng).value();
 /// discovery::mdns_cache const& cache = browser.cache();
-/// log(cache.size(), cache.counters().refused);
+/// log(cache.size());
 /// @endcode
 class mdns_cache {
 public:
@@ -125,8 +117,6 @@ public:
     [[nodiscard]] time_point changed() const noexcept { return changed_; }
     /// Returns the number of instances on all interfaces, including those whose address is not yet known.
     [[nodiscard]] std::size_t size() const noexcept { return found_.size(); }
-    /// Returns what the cache has accepted and removed.
-    [[nodiscard]] mdns_cache_counters const& counters() const noexcept { return counted_; }
 
 private:
     static constexpr duration first_interval = std::chrono::seconds{1};
@@ -205,7 +195,6 @@ private:
     wire::dns_name service_;
     mdns_cache_limits limits_;
     std::map<key, entry> found_;
-    mdns_cache_counters counted_;
     time_point ask_at_ = never;
     std::uint16_t later_ = 0;
     time_point changed_ = time_point::min();

@@ -29,10 +29,8 @@ PEERKIT_DECL void mdns_cache::take(wire::dns_message_view const& message, mdns_o
 }
 
 PEERKIT_DECL void mdns_cache::expire(time_point now) {
-    std::size_t const before = found_.size();
     for (auto at = found_.begin(); at != found_.end();)
         at = has_ended(at->second, now) ? found_.erase(at) : std::next(at);
-    counted_.expired += before - found_.size();
 }
 
 PEERKIT_DECL void mdns_cache::keep_only(std::vector<std::uint32_t> const& interfaces) {
@@ -107,9 +105,7 @@ PEERKIT_DECL mdns_cache::key mdns_cache::key_of(std::uint32_t nic, std::string_v
 }
 
 PEERKIT_DECL void mdns_cache::renew(life& one, std::uint32_t seconds, time_point now) {
-    ++counted_.answers;
     if (seconds == 0) {
-        ++counted_.goodbyes;
         one.end_by(saturating_add(now, goodbye_delay));
         return;
     }
@@ -131,10 +127,7 @@ PEERKIT_DECL void mdns_cache::take_pointer(wire::dns_record const& r, mdns_origi
     auto at = found_.find(k);
     if (at == found_.end()) {
         if (r.time_to_live == 0) return;
-        if (found_.size() >= limits_.max_instances && !evict_incomplete()) {
-            ++counted_.refused;
-            return;
-        }
+        if (found_.size() >= limits_.max_instances && !evict_incomplete()) return;
         at = found_.try_emplace(k).first;
         at->second.label = label;
         changed_ = now;
@@ -146,7 +139,6 @@ PEERKIT_DECL void mdns_cache::take_pointer(wire::dns_record const& r, mdns_origi
 PEERKIT_DECL bool mdns_cache::evict_incomplete() {
     auto const at = std::find_if(found_.begin(), found_.end(), [](auto const& one) { return one.second.port == 0; });
     if (at == found_.end()) return false;
-    ++counted_.refused;
     found_.erase(at);
     return true;
 }
@@ -171,10 +163,7 @@ PEERKIT_DECL void mdns_cache::take_service(wire::dns_record const& r, mdns_origi
 PEERKIT_DECL void mdns_cache::take_text(wire::dns_record const& r, mdns_origin const& origin, time_point now) {
     entry* const one = find(r.name, origin.nic);
     if (one == nullptr) return;
-    if (r.data().size() > limits_.max_text) {
-        ++counted_.refused;
-        return;
-    }
+    if (r.data().size() > limits_.max_text) return;
     if (r.time_to_live != 0) {
         one->text.clear();
         auto strings = r.strings();
@@ -205,10 +194,7 @@ PEERKIT_DECL void mdns_cache::take_address(wire::dns_record const& r, mdns_origi
                                   [&](known_address const& a) { return a.address == address; });
         if (known == one.addresses.end()) {
             if (r.time_to_live == 0) continue;
-            if (one.addresses.size() == limits_.max_addresses) {
-                ++counted_.refused;
-                continue;
-            }
+            if (one.addresses.size() == limits_.max_addresses) continue;
             changed_ = now;
             known = one.addresses.insert(known, {address, {}});
         }

@@ -16,7 +16,6 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -28,22 +27,6 @@
 PEERKIT_BEGIN_NAMESPACE
 
 namespace discovery {
-
-/// What an `mdns_responder` has sent and refused.
-struct mdns_responder_counters {
-    std::uint64_t malformed = 0;     ///< packets that are not valid DNS messages
-    std::uint64_t off_link = 0;      ///< packets from outside the local network
-    std::uint64_t queries = 0;       ///< packets with a question about this node
-    std::uint64_t suppressed = 0;    ///< answers not sent because the other node already had them
-    std::uint64_t probes = 0;        ///< packets that ask whether a name is free
-    std::uint64_t announcements = 0; ///< answers sent without a question
-    std::uint64_t multicasts = 0;    ///< answers sent to all nodes
-    std::uint64_t unicasts = 0;      ///< answers sent to one node
-    std::uint64_t over_budget = 0;   ///< answers to one node not sent because there were too many within a second
-    std::uint64_t conflicts = 0;     ///< other nodes that used one of the names of this node
-    std::uint64_t ties_lost = 0;     ///< simultaneous probes for a name that the other node won
-    std::uint64_t renames = 0;       ///< new names chosen after a conflict
-};
 
 /// Publishes one instance of a service on the local network (RFC 6762, 6763). It does no I/O: pass it each packet that
 /// arrives, call `tick` when `next_deadline` has come, and `goodbye` at the end. `net::mdns_link` does that with
@@ -125,16 +108,10 @@ public:
         link* const on = find(origin.nic);
         if (on == nullptr) return;
         auto const message = wire::dns_message_view::parse(packet);
-        if (!message) {
-            ++counted_.malformed;
-            return;
-        }
+        if (!message) return;
         if (message->header().opcode() != 0 || message->header().code() != 0) return;
         bool const is_response = message->header().is_response();
-        if (!(is_response ? may_be_believed(origin, port_) : may_be_answered(origin))) {
-            ++counted_.off_link;
-            return;
-        }
+        if (!(is_response ? may_be_believed(origin, port_) : may_be_answered(origin))) return;
         is_response ? answered(*on, *message, now, send) : asked(*on, *message, origin, now, send);
         tick(now, send);
     }
@@ -153,7 +130,6 @@ public:
                 }
             }
             if (on.doing == phase::announcing && now >= on.next) {
-                ++counted_.announcements;
                 multicast(on, mdns_records::all(on.addresses), now, send);
                 ++on.sent;
                 on.next = saturating_add(now, announce_interval);
@@ -166,9 +142,7 @@ public:
             for (std::size_t i = 0; i < mdns_record_sets; ++i) {
                 if (on.pending[i].at <= now) due |= mask_of(static_cast<mdns_record_set>(i));
             }
-            if (due == 0) continue;
-            ++counted_.multicasts;
-            multicast(on, due, now, send);
+            if (due != 0) multicast(on, due, now, send);
         }
     }
 
@@ -201,8 +175,6 @@ public:
     [[nodiscard]] std::string_view instance() const noexcept { return instance_.now; }
     /// Returns the published records.
     [[nodiscard]] mdns_records const& records() const noexcept { return records_; }
-    /// Returns what the responder has sent and refused.
-    [[nodiscard]] mdns_responder_counters const& counters() const noexcept { return counted_; }
 
 private:
     static constexpr duration probe_interval = std::chrono::milliseconds{250};
@@ -290,7 +262,6 @@ private:
 
     template <MdnsSend Send>
     void probe(link const& on, Send& send) {
-        ++counted_.probes;
         wire::dns_writer out{room_, {}};
         // RFC 6762 recommends to ask for unicast answers (8.1), but not where several programs share the port (15.1):
         // such an answer reaches one of them alone, and here that may be Avahi.
@@ -337,10 +308,7 @@ private:
             unicast_window_ = saturating_add(now, std::chrono::seconds{1});
             unicasts_left_ = unicasts_per_second;
         }
-        if (unicasts_left_ == 0) {
-            ++counted_.over_budget;
-            return;
-        }
+        if (unicasts_left_ == 0) return;
         wire::dns_header header = response;
         if (legacy) header.id = query.header().id;
         wire::dns_writer out{room_, header, legacy ? wire::dns_srv_targets::whole : wire::dns_srv_targets::compressed};
@@ -356,7 +324,6 @@ private:
         if (legacy) more &= mdns_records::unique;
         (void)records_.write(out, more, wire::dns_section::additional, on.addresses, how);
         --unicasts_left_;
-        ++counted_.unicasts;
         send(mdns_destination{on.index, to}, out.written());
     }
 
@@ -377,8 +344,6 @@ private:
         mdns_record_mask const known = known_answers(on, query);
         if (query.question_count() == 0) return take_back(on, known, origin.from.address);
         if ((for_all | for_one) == 0) return;
-        ++counted_.queries;
-        counted_.suppressed += static_cast<unsigned>(std::popcount(static_cast<unsigned>((for_all | for_one) & known)));
 
         if (origin.from.port != port_) {
             mdns_record_mask const answers = (for_all | for_one) & ~nsec & 0xffU;
@@ -439,7 +404,6 @@ private:
             waiting& one = on.pending[i];
             if (!contains(known, static_cast<mdns_record_set>(i)) || one.at == never || one.asker != asker) continue;
             one = {};
-            ++counted_.suppressed;
         }
     }
 
@@ -457,7 +421,6 @@ private:
             if (theirs.empty()) continue;
             std::sort(theirs.begin(), theirs.end());
             if (records_.ordered(*name, on.addresses) >= theirs) continue;
-            ++counted_.ties_lost;
             return probe_again(on, saturating_add(now, tie_lost_pause));
         }
     }
@@ -482,7 +445,6 @@ private:
             }
         }
         if (!instance_taken && !host_taken && !contested) return;
-        ++counted_.conflicts;
         time_point const at = after_conflict(now);
         if (contested) return probe_again(on, at);
 
@@ -492,7 +454,6 @@ private:
         }
         if (instance_taken) rename(instance_);
         if (host_taken) rename(host_);
-        ++counted_.renames;
         (void)records_.name_as(instance_.now, host_.now);
         for (link& other : links_) probe_again(other, saturating_add(at, uniform(*random_, probe_interval)));
     }
@@ -535,7 +496,6 @@ private:
     std::uint16_t port_;
     std::vector<std::byte> room_;
     std::vector<link> links_;
-    mdns_responder_counters counted_;
     time_point unicast_window_ = time_point::min();
     unsigned unicasts_left_ = unicasts_per_second;
     time_point conflicts_since_ = time_point::min();

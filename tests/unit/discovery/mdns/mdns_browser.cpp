@@ -130,7 +130,9 @@ TEST_CASE("answers that are known are sent with the question, and nobody repeats
     auto one = responder::make(node("one"), r).value();
     a.net.add(one);
     a.net.run_for(70s);
-    CHECK(one.counters().suppressed >= 4);
+    auto const later = a.net.since(a.net.now - 65s); // after the announcements
+    CHECK(later.size() >= 4);
+    for (sent const& s : later) CHECK_FALSE(s.is_response());
     auto const last = std::find_if(a.net.log.rbegin(), a.net.log.rend(),
                                    [](sent const& s) { return s.asks(service, dns_type::ptr); });
     REQUIRE(last != a.net.log.rend());
@@ -231,7 +233,6 @@ TEST_CASE("records are asked for again when 80, 85, 90 and 95 per cent of their 
     CHECK(a.one.size() == 1); // the pointer is good for longer
     a.net.run_for(4500s);
     CHECK(a.one.size() == 0);
-    CHECK(a.one.cache().counters().expired == 1);
 }
 
 TEST_CASE("a node that stays is kept for ever by asking again, and not lost for a moment") {
@@ -240,11 +241,12 @@ TEST_CASE("a node that stays is kept for ever by asking again, and not lost for 
     auto one = responder::make(node("one"), r).value();
     a.net.add(one);
     a.net.run_for(5s);
+    time_point const learnt = a.one.cache().changed();
     for (int i = 0; i < 2000; ++i) {
         a.net.run_for(10s);
         REQUIRE(a.found().size() == 1);
     }
-    CHECK(a.one.cache().counters().expired == 0);
+    CHECK(a.one.cache().changed() == learnt);
 }
 
 TEST_CASE("a link that loses every fifth packet hides nobody for long") {
@@ -281,7 +283,6 @@ TEST_CASE("a goodbye takes a node away a second later, silence when its records 
     CHECK(a.found().size() == 2);
     a.net.run_for(200ms);
     CHECK(names(a.found()) == std::set<std::string>{"two"});
-    CHECK(a.one.cache().counters().goodbyes >= 4);
     a.net.run_for(125s);
     CHECK(a.found().empty());
 }
@@ -375,7 +376,6 @@ TEST_CASE("answers from beyond the link or from elsewhere than a responder are n
     o.hop_limit = -1;
     a.hear(saying({}), o);
     CHECK(a.one.size() == 0);
-    CHECK(a.one.counters().not_believed == 4);
     o.hop_limit = 255;
     a.hear(saying({}), o);
     CHECK(a.found().size() == 1);
@@ -403,8 +403,6 @@ TEST_CASE("other services, other hosts, questions and broken packets leave nothi
     a.hear(failed);
     a.hear({std::byte{0x80}});
     CHECK(a.one.size() == 0);
-    CHECK(a.one.cache().counters().answers == 0);
-    CHECK(a.one.counters().malformed == 1);
 }
 
 TEST_CASE("addresses that are nobody's are passed over; loopback is believed on the loopback only") {
@@ -430,17 +428,17 @@ TEST_CASE("a flood of instances, addresses and texts ends at the limits, and wha
     CHECK(a.one.size() == 50);
     CHECK(names(a.found()).count("mine") == 1);
     CHECK(a.found().at(1).addresses.size() == 3);
-    CHECK(a.one.cache().counters().refused >= 451);
-    std::uint64_t const before = a.one.cache().counters().refused;
     a.hear(response([&](wire::dns_writer& out) {
         REQUIRE(out.raw({name("mine._peerkit._udp.local"), 4500}, dns_type::txt,
                         as_bytes(std::string(4, '\x18') + std::string(96, '\0'))));
     }));
-    CHECK(a.one.cache().counters().refused == before);
+    auto const longest = a.found().back().text; // of "mine"
+    REQUIRE(longest.size() == 1);
+    CHECK(longest[0].size() == 0x18);
     a.hear(response([&](wire::dns_writer& out) {
         REQUIRE(out.raw({name("mine._peerkit._udp.local"), 4500}, dns_type::txt, as_bytes(std::string(101, '\0'))));
     }));
-    CHECK(a.one.cache().counters().refused == before + 1);
+    CHECK(a.found().back().text == longest);
     CHECK(a.one.instances(a.net.now, 7).size() == 7);
 }
 

@@ -85,7 +85,6 @@ TEST_CASE("a whole instance has no questions until four fifths of its life are o
     CHECK(f.cache.size() == 1);
     f.cache.expire(f.now);
     CHECK(f.cache.size() == 0);
-    CHECK(f.cache.counters().expired == 1);
     CHECK(f.cache.next_deadline() == never);
 }
 
@@ -147,7 +146,7 @@ TEST_CASE("only what is new counts as a change") {
     f.now += 1s;
     f.hear_all(100);
     CHECK(f.cache.changed() == f.now - 1s);
-    CHECK(f.cache.counters().answers == 8);
+    CHECK(f.cache.instances(f.now).at(0).time_to_live == 100s);
 }
 
 TEST_CASE("an instance that has moved is another place, and the old addresses are forgotten") {

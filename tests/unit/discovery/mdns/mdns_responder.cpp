@@ -43,6 +43,10 @@ struct settled {
     void ask(bytes const& packet, std::size_t from = 5) { ask(packet, origin_of(from)); }
     void ask(bytes const& packet, mdns_origin const& origin) { one.receive(packet, origin, net.now, net.sender(host)); }
 };
+/// Returns the number of probes that a responder has sent; it asks no other questions.
+std::ptrdiff_t probes_of(local_link const& net, std::size_t host) {
+    return std::ranges::count_if(net.log, [host](sent const& p) { return p.host == host && !p.is_response(); });
+}
 mdns_origin from_port(std::uint16_t port) {
     mdns_origin o = origin_of(5);
     o.from.port = port;
@@ -90,8 +94,6 @@ TEST_CASE("a name is probed three times, 250 ms apart, then announced twice, a s
         CHECK(r.flushes_cache() == (r.type != dns_type::ptr));
         CHECK(r.time_to_live == (r.type == dns_type::ptr || r.type == dns_type::txt ? 4500 : 120));
     }
-    CHECK(one.counters().probes == 3);
-    CHECK(one.counters().announcements == 2);
     CHECK(one.next_deadline() == never);
 }
 
@@ -202,8 +204,6 @@ TEST_CASE("a question for the service is answered after 20 to 120 ms, with all t
         s.net.run_for(5s);
     }
     CHECK(delays.size() > 10);
-    CHECK(s.one.counters().queries == 20);
-    CHECK(s.one.counters().multicasts == 20);
 }
 
 TEST_CASE("what only we can answer is answered at once") {
@@ -263,8 +263,6 @@ TEST_CASE("questions about others, of other classes, and broken packets are pass
     s.ask(query({{service}}), elsewhere);
     s.net.run_for(5s);
     CHECK(s.net.log.empty());
-    CHECK(s.one.counters().malformed == 1);
-    CHECK(s.one.counters().queries == 0);
 }
 
 TEST_CASE("nobody beyond the link gets an answer") {
@@ -277,7 +275,6 @@ TEST_CASE("nobody beyond the link gets an answer") {
     s.ask(query({{service, dns_type::ptr, true}}), far);
     s.net.run_for(5s);
     CHECK(s.net.log.empty());
-    CHECK(s.one.counters().off_link == 3);
 }
 
 TEST_CASE("an answer that the asker has for at least half of its life is left out") {
@@ -290,7 +287,6 @@ TEST_CASE("an answer that the asker has for at least half of its life is left ou
     s.ask(knowing(2250));
     s.net.run_for(2s);
     CHECK(s.net.log.empty());
-    CHECK(s.one.counters().suppressed == 1);
     s.ask(knowing(2249));
     s.net.run_for(2s);
     CHECK(s.net.log.size() == 1);
@@ -304,7 +300,6 @@ TEST_CASE("an answer that the asker has for at least half of its life is left ou
     s.ask(query({{s.machine, dns_type::a}},
                 [&](wire::dns_writer& out) { REQUIRE(out.address({s.machine, 120}, address_of(0))); }));
     CHECK(s.net.log.size() == 2);
-    CHECK(s.one.counters().suppressed == 2);
 }
 
 TEST_CASE("known answers that follow in another packet are waited for") {
@@ -319,7 +314,6 @@ TEST_CASE("known answers that follow in another packet are waited for") {
     s.ask(second);
     s.net.run_for(2s);
     CHECK(s.net.log.empty());
-    CHECK(s.one.counters().suppressed == 1);
     // If somebody else waits as well, the answer is sent.
     s.ask(first, 5);
     s.ask(first, 6);
@@ -364,12 +358,10 @@ TEST_CASE("who asks for a unicast answer gets one, unless the group has not hear
     CHECK(s.net.log[0].to == ip_endpoint{address_of(5), discovery::mdns_port});
     CHECK(s.net.log[0].message().header().id == 0);
     CHECK(s.net.log[0].message().question_count() == 0);
-    CHECK(s.one.counters().unicasts == 1);
     s.net.run_for(31s); // a quarter of 120 s
     s.ask(query({{s.instance, dns_type::srv, true}}));
     REQUIRE(s.net.log.size() == 2);
     CHECK_FALSE(s.net.log[1].to);
-    CHECK(s.one.counters().unicasts == 1);
 }
 
 TEST_CASE("who probes for a name that is taken is told at once, and so is everybody") {
@@ -422,7 +414,6 @@ TEST_CASE("unicast answers are limited, so that a forged sender address gains no
     settled s;
     for (int i = 0; i < 100; ++i) s.ask(query({{service}}), from_port(40000));
     CHECK(s.net.log.size() == responder::unicasts_per_second);
-    CHECK(s.one.counters().over_budget == 100 - responder::unicasts_per_second);
     s.net.run_for(1s);
     s.ask(query({{service}}), from_port(40000));
     CHECK(s.net.log.size() == responder::unicasts_per_second + 1);
@@ -437,9 +428,7 @@ TEST_CASE("a name that is taken gives way before it was announced") {
     CHECK(s.one.instance() == "twin");
     CHECK(other.instance() == "twin-2");
     CHECK(other.is_established());
-    CHECK(other.counters().renames == 1);
-    CHECK(other.counters().conflicts == 1);
-    CHECK(s.one.counters().conflicts == 0);
+    CHECK(probes_of(s.net, s.host) == 0);
     for (sent const& p : s.net.log) {
         if (p.host == host && p.is_response()) CHECK(p.count(name("twin._peerkit._udp.local"), dns_type::srv) == 0);
     }
@@ -456,14 +445,19 @@ TEST_CASE("of two that probe at the same moment the one with the greater data wi
         seeded_rng first{seed}, second{seed + 1000};
         auto low = responder::make(node("twin", 9000), first).value();
         auto high = responder::make(node("twin", 9001), second).value();
-        net.add(low);
-        net.add(high);
+        std::size_t const loser = net.add(low);
+        std::size_t const winner = net.add(high);
         net.run_for(20s);
         CHECK(low.is_established());
         CHECK(high.is_established());
-        bool const by_tie = low.counters().ties_lost + high.counters().ties_lost != 0;
-        CHECK(high.counters().ties_lost == 0);
-        CHECK(by_tie);
+        // The winner probes undisturbed, and the loser pauses for a second once it has heard the first probe.
+        CHECK(probes_of(net, winner) == 3);
+        auto const probe = std::ranges::find(net.log, winner, &sent::host);
+        REQUIRE(probe != net.log.end());
+        CHECK(probe->at <= time_point{} + 250ms);
+        for (sent const& p : net.since(probe->at + 2ms)) {
+            if (p.host == loser) CHECK(p.at > probe->at + 1s);
+        }
         CHECK(high.instance() == "twin");
         CHECK(low.instance() == "twin-2");
     }
@@ -508,9 +502,7 @@ TEST_CASE("a claim to a name we have makes us probe again, and defend it if the 
     s.net.run_for(10s);
     CHECK(s.one.is_established());
     CHECK(s.one.instance() == "twin");
-    CHECK(s.one.counters().conflicts == 1);
-    CHECK(s.one.counters().renames == 0);
-    CHECK(s.one.counters().probes == 6);
+    CHECK(probes_of(s.net, s.host) == 3);
 }
 
 TEST_CASE("our own packets, other records and goodbyes are no conflicts, nor is what strangers say") {
@@ -525,7 +517,7 @@ TEST_CASE("our own packets, other records and goodbyes are no conflicts, nor is 
     routed.multicast = false;
     routed.hop_limit = 254;
     s.ask(claim, routed);
-    CHECK(s.one.counters().off_link == 3);
+    CHECK(s.one.is_established());
     s.ask(response([&](wire::dns_writer& out) {
         REQUIRE(out.service({s.instance, 0}, {0, 0, 1, name("other.local")}));
         REQUIRE(out.service({s.instance, 120}, {0, 0, 9000, s.machine}));
@@ -533,7 +525,6 @@ TEST_CASE("our own packets, other records and goodbyes are no conflicts, nor is 
         REQUIRE(out.raw({s.instance, 120}, static_cast<dns_type>(16385), {}));
         REQUIRE(out.pointer({service, 4500}, dns_type::ptr, name("x._peerkit._udp.local")));
     }));
-    CHECK(s.one.counters().conflicts == 0);
     CHECK(s.one.is_established());
 }
 
@@ -558,7 +549,7 @@ TEST_CASE("after many conflicts the next attempts are five seconds apart") {
     net.run_for(250ms);
     deny();
     CHECK(one.next_deadline() - net.now >= 5s);
-    CHECK(one.counters().conflicts == 15);
+    CHECK(one.instance() == "twin-16");
     net.run_for(20s);
     CHECK(one.is_established());
 }
@@ -688,9 +679,9 @@ TEST_CASE("answers that arrive before the first probe take no name away") {
     });
     one.receive(stale, origin_of(5), now, ignore);
     CHECK(one.instance() == "db1");
-    CHECK(one.counters().conflicts == 0);
-    one.tick(now + 250ms, ignore);
-    REQUIRE(one.counters().probes == 1);
+    int probes = 0;
+    one.tick(now + 250ms, [&probes](mdns_destination const&, byte_view) { ++probes; });
+    REQUIRE(probes == 1);
     one.receive(stale, origin_of(5), now + 251ms, ignore);
     CHECK(one.instance() == "db1-2");
 }
