@@ -158,11 +158,9 @@ any_strategy grow(seeded_rng& rng, std::shared_ptr<ledger> const& book, unsigned
     case 1: return discovery::first_of{std::move(a), std::move(b), std::move(c)};
     case 2: return discovery::all_of{std::move(a), std::move(b)};
     case 3: return discovery::all_of{std::move(a), std::move(b), std::move(c)};
-    case 4:
-        return discovery::with_retry{
-            std::move(a), {.base = some_time / 4, .attempts = 3, .on_empty = true}, rng.split()};
+    case 4: return discovery::with_retry{std::move(a), {.base = some_time / 4, .attempts = 3}, rng.split()};
     case 5: return discovery::with_timeout{std::move(a), some_time};
-    case 6: return discovery::keep_last_good{std::move(a), {.max_times = 2, .doubt_losses_above = 50}};
+    case 6: return discovery::keep_last_good{std::move(a)};
     default:
         return discovery::filtered{std::move(a), [](discovery::candidate& found) {
                                        return found.addresses.front().address != peerkit::ip_address::v4(192, 0, 2, 3);

@@ -44,29 +44,11 @@ struct by_name {
     [[nodiscard]] bool operator()(candidate const& one) const noexcept { return pattern.matches_host(one.name.view()); }
 };
 
-/// Keeps candidates that have a label, as reported by the source.
-struct by_label {
-    std::string key{};
-    std::optional<std::string> value{}; ///< none: any value
-    /// Returns true if the candidate is kept.
-    [[nodiscard]] bool operator()(candidate const& one) const noexcept {
-        return std::any_of(one.labels.begin(), one.labels.end(),
-                           [this](label const& l) { return l.key == key && (!value || l.value == *value); });
-    }
-};
-
 /// Keeps candidates whose labels, as reported by the source, match a filter.
 struct by_labels {
     label_filter labels;
     /// Returns true if the candidate is kept.
     [[nodiscard]] bool operator()(candidate const& one) const noexcept { return labels.matches(one.labels); }
-};
-
-/// Keeps candidates from one kind of source.
-struct by_provenance {
-    provenance source = provenance::unknown;
-    /// Returns true if the candidate is kept.
-    [[nodiscard]] bool operator()(candidate const& one) const noexcept { return one.source == source; }
 };
 
 /// Runs a strategy and keeps only the candidates that a filter accepts. A notice reports the number of dropped
@@ -75,7 +57,7 @@ struct by_provenance {
 ///
 /// @par Example
 /// @code
-/// discovery::filtered databases{discovery::mdns::create(), discovery::by_label{.key = "role", .value = "db"}};
+/// discovery::filtered databases{discovery::mdns::create(), discovery::by_labels{*label_filter::parse("role=db")}};
 /// discovery::filtered other_port{discovery::tailscale::create({}), [](discovery::candidate& peer) {
 ///                                    peer.addresses = {{peer.addresses.front().address, 9100}};
 ///                                    return true;
@@ -111,8 +93,6 @@ public:
     [[nodiscard]] std::optional<error> configuration_error() const { return discovery::configuration_error_of(inner_); }
     /// @}
 
-    /// Returns how many candidates of the last answer were dropped.
-    [[nodiscard]] std::size_t dropped() const noexcept { return dropped_; }
     /// Returns the inner strategy.
     [[nodiscard]] Strategy& inner() noexcept { return inner_; }
 
@@ -150,7 +130,7 @@ private:
 
     Strategy inner_;
     Keep keep_;
-    std::size_t dropped_ = 0;
+    std::size_t dropped_ = 0; ///< from the last answer
 };
 
 /// Accepts the result of `create` in place of a strategy; see `checked`.

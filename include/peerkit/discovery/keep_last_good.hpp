@@ -7,18 +7,12 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
-#include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/detail/nested.hpp>
-#include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
-#include <algorithm>
 #include <chrono>
-#include <cstddef>
-#include <limits>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -29,12 +23,6 @@ namespace discovery {
 /// Options of `keep_last_good`.
 struct keep_options {
     duration max_age = std::chrono::hours{24}; ///< after this time the last good answer is no longer used
-    /// Number of failures in a row for which the last good answer is used.
-    std::size_t max_times = std::numeric_limits<std::size_t>::max();
-    /// An answer that lost more than this percentage of the candidates is used only if the next run confirms it; until
-    /// then the lost candidates stay. Useful for sources that forget their peers when they restart. 100: all answers
-    /// are used at once.
-    unsigned doubt_losses_above = 100;
 };
 
 /// Runs a strategy; if it fails, answers with the candidates of its last good run and reports the failure as a notice.
@@ -49,9 +37,7 @@ class keep_last_good : public detail::wrapper<keep_last_good<Strategy>, Strategy
 public:
     /// Takes over the strategy.
     explicit keep_last_good(Strategy inner, keep_options options = {}) noexcept
-        : base{std::move(inner)}, options_{options} {
-        options_.doubt_losses_above = std::min(options_.doubt_losses_above, 100U);
-    }
+        : base{std::move(inner)}, options_{options} {}
 
     /// Starts a run.
     [[nodiscard]] step begin(time_point now) {
@@ -66,9 +52,6 @@ public:
         return found;
     }
 
-    /// Returns how many runs have failed since the last good one and were answered with its candidates.
-    [[nodiscard]] std::size_t times_kept() const noexcept { return times_; }
-
 private:
     using base = detail::wrapper<keep_last_good, Strategy>;
     friend base;
@@ -79,43 +62,24 @@ private:
         result<std::vector<candidate>>& answer = ended->answer;
         if (!answer) {
             if (!usable(now)) return this->end(std::move(*ended), std::move(out));
-            ++times_;
-            out.notices().push_back(
-                {notice::severity::warning, answer.error(), told("failed; keeping the last good result")});
+            out.notices().push_back({notice::severity::warning, answer.error(),
+                                     std::string{this->name()} + " failed; keeping the last good result: " +
+                                         std::to_string(kept_.size()) + " candidates"});
             answer = kept_;
-        } else if (doubtful(answer->size(), now)) {
-            doubted_ = true;
-            out.notices().push_back({notice::severity::warning, error{discovery_error::fewer_found, answer->size()},
-                                     told("found fewer peers; keeping the last good result for now")});
-            answer->insert(answer->end(), kept_.begin(), kept_.end());
-            static_cast<void>(merge_duplicates(*answer));
         } else {
             kept_ = *answer;
             since_ = now;
-            times_ = 0;
-            doubted_ = false;
         }
         return this->end(std::move(*ended), std::move(out));
     }
     [[nodiscard]] bool usable(time_point now) const noexcept {
-        return !kept_.empty() && now - since_ <= options_.max_age && times_ < options_.max_times;
-    }
-    [[nodiscard]] bool doubtful(std::size_t now_found, time_point now) const noexcept {
-        if (doubted_ || now_found >= kept_.size() || now - since_ > options_.max_age) return false;
-        std::size_t const lost = kept_.size() - now_found;
-        return lost > kept_.size() / 100 * options_.doubt_losses_above +
-                          kept_.size() % 100 * options_.doubt_losses_above / 100;
-    }
-    [[nodiscard]] std::string told(std::string_view what) const {
-        return std::string{this->name()}.append(" ").append(what) + ": " + std::to_string(kept_.size()) + " candidates";
+        return !kept_.empty() && now - since_ <= options_.max_age;
     }
 
     keep_options options_;
     std::vector<candidate> kept_; ///< empty: nothing to fall back on
     time_point since_{};          ///< when it was found
-    std::size_t times_ = 0;
     bool offers_kept_ = false;
-    bool doubted_ = false; ///< the last answer was, so the next one like it is believed
 };
 
 /// Accepts the result of `create` in place of a strategy; see `checked`.

@@ -8,7 +8,6 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/nested.hpp>
-#include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <algorithm>
@@ -27,7 +26,6 @@ struct retry_options {
     duration base = std::chrono::milliseconds{500};
     duration cap = std::chrono::seconds{10}; ///< largest upper limit of a delay
     unsigned attempts = 4;                   ///< runs in total, including the first one
-    bool on_empty = false;                   ///< also retries if the strategy found no peers
 };
 
 /// Runs a strategy again when it failed, after a random delay. The last attempt determines the result; each failure
@@ -59,22 +57,17 @@ public:
         return base::begin(now);
     }
 
-    /// Returns the number of attempts in the current or last run.
-    [[nodiscard]] unsigned attempts() const noexcept { return attempt_; }
-
 private:
     using base = detail::wrapper<with_retry, Strategy>;
     friend base;
 
     [[nodiscard]] step go_on(std::optional<nested_end> ended, time_point now, step out) {
         if (!ended) return out;
-        bool const again = !ended->answer || (options_.on_empty && ended->answer->empty());
-        if (!again || attempt_ >= options_.attempts) return this->end(std::move(*ended), std::move(out));
+        if (ended->answer || attempt_ >= options_.attempts) return this->end(std::move(*ended), std::move(out));
         ++attempt_;
         duration const delay = uniform(rng_, bound_);
         bound_ = bound_ > options_.cap / 2 ? options_.cap : bound_ * 2;
-        out.notices().push_back({notice::severity::warning,
-                                 ended->answer ? error{discovery_error::nobody_found} : ended->answer.error(), told()});
+        out.notices().push_back({notice::severity::warning, ended->answer.error(), told()});
         this->wake_at(saturating_add(now, delay), out);
         return out;
     }

@@ -74,7 +74,7 @@ TEST_CASE("valid results run like their strategies, at any depth and mixed with 
         static_list::create(""),
         all_of{with_timeout{working("a"), 1s}, scripted("plain", {finds({somebody("b", 2)})}),
                keep_last_good{with_retry{static_list::create("192.0.2.3"), {.attempts = 2}, peerkit::seeded_rng{1}}},
-               filtered{static_list::create("192.0.2.4"), by_provenance{provenance::unknown}}}};
+               filtered{static_list::create("192.0.2.4"), [](candidate const&) { return false; }}}};
     CHECK_FALSE(peers.configuration_error());
     CHECK(run(peers, silence).answer.value().size() == 3);
 
@@ -88,7 +88,7 @@ TEST_CASE("every combinator reports an invalid strategy instead of running witho
     check_refused(first_of{working("a"), broken("x")}, "x");
     check_refused(first_of{broken("x"), working("a")}, "x");
     check_refused(all_of{working("a"), broken("x")}, "x");
-    check_refused(filtered{broken("x"), by_provenance{}}, "x");
+    check_refused(filtered{broken("x"), by_name{}}, "x");
     check_refused(with_retry{broken("x"), {}, peerkit::seeded_rng{1}}, "x");
     check_refused(with_timeout{broken("x"), 1s}, "x");
     check_refused(keep_last_good{broken("x")}, "x");

@@ -42,7 +42,6 @@ scripted_strategy three(std::string label = "a") {
     auto db1 = somebody("db1", 1), db2 = somebody("db2.example.org", 2), web = somebody("web", 3);
     db1.labels = {{"zone", "a"}, {"tier", "b"}};
     db2.labels = {{"zone", "b"}};
-    web.source = discovery::provenance::dns;
     return scripted(std::move(label), {finds({db1, web, db2}, 1s)});
 }
 
@@ -54,15 +53,13 @@ TEST_CASE("candidates are kept by the pattern of their name or of its first labe
     CHECK(names(run(exact, silence)) == words{"db2.example.org"});
 }
 
-TEST_CASE("candidates are kept by label and by provenance") {
-    filtered zone{three(), discovery::by_label{"zone", "b"}};
+TEST_CASE("candidates are kept by label") {
+    filtered zone{three(), discovery::by_labels{peerkit::label_filter::parse("zone=b").value()}};
     CHECK(names(run(zone, silence)) == words{"db2.example.org"});
-    filtered any_zone{three(), discovery::by_label{"zone"}};
+    filtered any_zone{three(), discovery::by_labels{peerkit::label_filter::parse("zone").value()}};
     CHECK(names(run(any_zone, silence)) == words{"db1", "db2.example.org"});
-    filtered other{three(), discovery::by_label{"tier", "web"}};
+    filtered other{three(), discovery::by_labels{peerkit::label_filter::parse("tier=web").value()}};
     CHECK(names(run(other, silence)).empty());
-    filtered dns{three(), discovery::by_provenance{discovery::provenance::dns}};
-    CHECK(names(run(dns, silence)) == words{"web"});
 }
 
 TEST_CASE("a function may change candidates, and is called once for each in order") {
@@ -93,7 +90,6 @@ TEST_CASE("addresses that are reached elsewhere from here are replaced by a func
     REQUIRE(report.answer->size() == 3);
     CHECK(report.answer->at(0).addresses.front().to_string() == "127.0.0.1:9101");
     CHECK(report.answer->at(1).addresses.front().to_string() == "192.0.2.3:9000");
-    CHECK(source.dropped() == 0);
     CHECK(report.notices.empty());
 }
 
@@ -102,7 +98,6 @@ TEST_CASE("what is dropped is counted, and told when the number changes") {
         scripted("a", {finds(crowd(3)), finds(crowd(3)), finds(crowd(4)), finds(crowd(1)), finds(crowd(3))}),
         [](candidate& c) { return c.addresses.front().address == ip_address::v4(192, 0, 2, 1); }};
     auto const first = run(source, silence);
-    CHECK(source.dropped() == 2);
     REQUIRE(first.notices.size() == 1);
     CHECK(first.notices[0].what == discovery_error::filtered_out);
     CHECK(first.notices[0].what.position() == 2);
@@ -111,7 +106,6 @@ TEST_CASE("what is dropped is counted, and told when the number changes") {
     CHECK(run(source, silence).notices.empty());
     CHECK(run(source, silence).notices.size() == 1);
     CHECK(run(source, silence).notices.empty());
-    CHECK(source.dropped() == 0);
     CHECK(run(source, silence).notices.size() == 1);
 }
 
@@ -131,9 +125,10 @@ TEST_CASE("filters stack, and hold functions that can only be moved") {
     auto limit = std::make_unique<int>(1);
     filtered source{filtered{three(), discovery::by_name{*name_pattern::parse("db*")}},
                     [limit = std::move(limit)](candidate&) { return (*limit)-- > 0; }};
-    CHECK(names(run(source, silence)) == words{"db1"});
-    CHECK(source.inner().dropped() == 1);
-    CHECK(source.dropped() == 1);
+    auto const report = run(source, silence);
+    CHECK(names(report) == words{"db1"});
+    CHECK(report.notices.at(0).text == "a: 2 of 3 candidates kept");
+    CHECK(report.notices.at(1).text == "a: 1 of 2 candidates kept");
 }
 
 TEST_CASE("the farewell is that of the strategy inside, once and as it ends") {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of keep_last_good: what is remembered, for how long, and what is believed.
+// Tests of keep_last_good: what is remembered, and for how long.
 #include <peerkit/discovery/keep_last_good.hpp>
 
 #include <peerkit/discovery/first_of.hpp>
@@ -51,7 +51,6 @@ TEST_CASE("a failed run answers with what the last good one found, says so and w
         CHECK(report.notices[0].what.position() == 2);
         CHECK(report.notices[0].text == "a failed; keeping the last good result: 2 candidates");
         CHECK(report.watches.size() == 1);
-        CHECK(source.times_kept() == static_cast<std::size_t>(again));
     }
 }
 
@@ -80,56 +79,6 @@ TEST_CASE("what is too old is not kept") {
     CHECK_FALSE(run(source, silence, time_point{1100s}).answer);
     CHECK(found(source, time_point{2000s}) == 3);
     CHECK(found(source, time_point{2050s}) == 3);
-}
-
-TEST_CASE("failures in a row are covered as often as allowed") {
-    keep_last_good source{scripted("a", {finds(crowd(2)), failure, failure, failure, finds(crowd(1)), failure}),
-                          {.max_times = 2}};
-    CHECK(found(source) == 2);
-    CHECK(found(source) == 2);
-    CHECK(found(source) == 2);
-    CHECK_FALSE(run(source, silence).answer);
-    CHECK(found(source) == 1);
-    CHECK(source.times_kept() == 0);
-    CHECK(found(source) == 1);
-}
-
-TEST_CASE("a sudden loss is believed when it is seen twice in a row, if so wanted") {
-    keep_last_good source{scripted("a", {finds(crowd(10)), finds(crowd(4, 9)), finds(crowd(4, 9)), finds(crowd(3, 9))}),
-                          {.doubt_losses_above = 50}};
-    CHECK(found(source) == 10);
-    auto const report = run(source, silence);
-    CHECK(report.answer->size() == 12);                                                 // with the two new ones first
-    CHECK(report.answer->front().addresses.front().address.to_string() == "192.0.2.9"); // NOLINT: ten were remembered
-    CHECK(report.told(discovery_error::fewer_found));
-    CHECK(report.notices[0].what.position() == 4);
-    auto const second = run(source, silence);
-    CHECK(second.answer->size() == 4);
-    CHECK(second.notices.empty());
-    CHECK(found(source) == 3); // a quarter
-}
-
-TEST_CASE("what comes back after a doubt is doubted again when it goes") {
-    keep_last_good source{scripted("a", {finds(crowd(4)), finds({}), finds(crowd(4)), finds({}), finds({}), failure}),
-                          {.doubt_losses_above = 50}};
-    for (std::size_t const count : {4U, 4U, 4U, 4U, 0U}) CHECK(found(source) == count);
-    CHECK_FALSE(run(source, silence).answer);
-}
-
-TEST_CASE("a loss of just so much is believed, and one of an old list, too") {
-    auto const lists = {finds(crowd(4)), finds(crowd(2)), finds(crowd(2)), finds({})};
-    keep_last_good source{scripted("a", lists), {.max_age = 100s, .doubt_losses_above = 50}};
-    CHECK(found(source) == 4);
-    CHECK(found(source, time_point{1s}) == 2);
-    CHECK(found(source, time_point{2s}) == 2);
-    CHECK(found(source, time_point{200s}) == 0);
-    keep_last_good strict{scripted("a", lists), {.doubt_losses_above = 0}};
-    CHECK(found(strict) == 4);
-    CHECK(found(strict) == 4);
-    CHECK(found(strict) == 2);
-    keep_last_good trusting{scripted("a", {finds(crowd(4)), finds({})}), {.doubt_losses_above = 4'000'000'000}};
-    CHECK(found(trusting) == 4);
-    CHECK(found(trusting) == 0);
 }
 
 TEST_CASE("a strategy that waits for nothing is covered like any failure") {

@@ -175,7 +175,7 @@ TEST_CASE("what a node publishes of itself is what others read") {
 }
 
 TEST_CASE("a filter that drops every node on the link warns that labels must be shared") {
-    discovery::filtered strategy{mdns::create(), discovery::by_label{.key = "zone"}};
+    discovery::filtered strategy{mdns::create(), discovery::by_labels{peerkit::label_filter::parse("zone").value()}};
     auto const begun = strategy.begin({});
     auto ended = strategy.resume(begun.requests().front().id, discovery::service_instances{{instance("a")}}, {});
     REQUIRE(ended.notices().size() == 1);

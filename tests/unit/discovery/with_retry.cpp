@@ -47,7 +47,7 @@ TEST_CASE("an answer is passed on without a second run") {
     CHECK(names(report) == words{"one"});
     CHECK(report.took == 1s);
     CHECK(report.notices.empty());
-    CHECK(source.attempts() == 1);
+    CHECK(source.inner().begun == 1);
     CHECK(source.name() == "a");
 }
 
@@ -58,7 +58,6 @@ TEST_CASE("a failure is followed by another run after a random delay, and the ho
                       seeded_rng{7}};
     auto const report = run(source, silence);
     CHECK(names(report) == words{"one"});
-    CHECK(source.attempts() == 3);
     CHECK(source.inner().begun == 3);
     REQUIRE(report.notices.size() == 2);
     CHECK(report.notices[0].what == discovery_error::server_failed);
@@ -119,21 +118,12 @@ TEST_CASE("when the attempts are used up the last failure is that of the run, wi
     }
 }
 
-TEST_CASE("an empty answer is tried again only if wanted") {
+TEST_CASE("an empty answer is not tried again") {
     auto const inner = scripted("a", {finds({}), finds({somebody("one", 1)})});
     with_retry contented{inner, {}, seeded_rng{1}};
     auto const report = run(contented, silence);
     REQUIRE(report.answer);
     CHECK(report.answer->empty());
-    with_retry eager{inner, {.on_empty = true}, seeded_rng{1}};
-    auto const second = run(eager, silence);
-    CHECK(names(second) == words{"one"});
-    CHECK(second.told(discovery_error::nobody_found));
-    with_retry resigned{scripted("a", {finds({})}), {.attempts = 3, .on_empty = true}, seeded_rng{1}};
-    auto const last = run(resigned, silence);
-    REQUIRE(last.answer);
-    CHECK(last.answer->empty());
-    CHECK(resigned.inner().begun == 3);
 }
 
 TEST_CASE("without a base there is no delay and nothing is drawn") {
@@ -168,7 +158,7 @@ TEST_CASE("what a failed run leaves under way is cancelled before the pause, and
     CHECK_FALSE(report.answer);
     CHECK(report.cancelled == 2);
     CHECK(names(run(source, silence)) == words{"one"});
-    CHECK(source.attempts() == 2);
+    CHECK(source.inner().begun == 4);
 }
 
 TEST_CASE("a run abandoned in its pause does not disturb the next") {
