@@ -34,10 +34,6 @@ namespace discovery {
 struct list_view {
     std::span<strategy_ref> strategies;
     std::span<attempt> attempts;
-
-    /// Records the result of strategy `i`. Writes its name into its candidates, or adds its failure to `out` as a
-    /// notice.
-    PEERKIT_DECL void ended(std::size_t i, result<std::vector<candidate>>& answer, time_point now, step& out) const;
 };
 
 /// Base class of strategies that have a list of strategies.
@@ -96,22 +92,26 @@ struct nested_end {
     std::vector<effect> watches{};
 };
 
-/// The functions of `nested_runs` that do not depend on the number of runs.
+/// Runs strategies inside the run of another strategy. It maps the tickets of the inner runs to those of the outer one
+/// and cancels what is pending when an inner run ends. An outer strategy that needs effects of its own uses another run
+/// number for them.
+///
+/// An inner strategy that uses its tickets wrongly can break its own run only. Not thread-safe.
 ///
 /// @par Example
 /// @code
-/// discovery::step pass_on(discovery::any_nested_runs& runs, discovery::any_strategy& inner, discovery::ticket which,
-///                         discovery::outcome got, time_point now) {
-///     auto whose = runs.arrived(which);
-///     if (!whose) return runs.unexpected();
-///     auto out = discovery::step::wait();
-///     auto ended = runs.resume(*whose, inner, std::move(got), now, out);
-///     if (!ended) return out;
-///     if (!ended->answer) return runs.end(discovery::step::failed(ended->answer.error()), std::move(out));
-///     return runs.end(discovery::step::found(*ended->answer), std::move(out));
-/// }
+/// struct wrapper {
+///     discovery::any_strategy inner;
+///     discovery::nested_runs runs{};
+///     discovery::step begin(time_point now) {
+///         runs.clear();
+///         auto out = discovery::step::wait();
+///         auto ended = runs.begin(0, inner, now, out);
+///         return ended && ended->answer ? runs.end(discovery::step::found(*ended->answer), std::move(out)) : out;
+///     }
+/// };
 /// @endcode
-class any_nested_runs {
+class nested_runs {
 public:
     /// The run that an outcome belongs to, and the ticket that this run uses for it.
     struct arrival {
@@ -157,6 +157,18 @@ public:
     /// Continues the last run of the strategies with an outcome.
     [[nodiscard]] PEERKIT_DECL step resume_farewell_of(std::span<strategy_ref> strategies, ticket outer, outcome got,
                                                        time_point now);
+    /// Starts the last run of a single strategy; see `farewell_of`.
+    template <DiscoveryStrategy S>
+    [[nodiscard]] step farewell(time_point now, S& strategy) {
+        std::array all{strategy_ref{&strategy}};
+        return farewell_of(all, now);
+    }
+    /// Continues the last run of the same strategy; see `resume_farewell_of`.
+    template <DiscoveryStrategy S>
+    [[nodiscard]] step resume_farewell(ticket outer, outcome got, time_point now, S& strategy) {
+        std::array all{strategy_ref{&strategy}};
+        return resume_farewell_of(all, outer, std::move(got), now);
+    }
 
 private:
     static constexpr std::size_t no_run = static_cast<std::size_t>(-1);
@@ -177,59 +189,6 @@ private:
     std::optional<error> failed_; ///< why the first of them failed
     bool leaving_ = false;
 };
-
-/// Runs up to `Runs` strategies inside the run of another strategy. It maps the tickets of the inner runs to those of
-/// the outer one and cancels what is pending when an inner run ends. An outer strategy that needs effects of its own
-/// uses another run number for them.
-///
-/// An inner strategy that uses its tickets wrongly can break its own run only. Not thread-safe.
-///
-/// @par Example
-/// @code
-/// struct wrapper {
-///     discovery::any_strategy inner;
-///     discovery::nested_runs<1> runs{};
-///     discovery::step begin(time_point now) {
-///         runs.clear();
-///         auto out = discovery::step::wait();
-///         auto ended = runs.begin(0, inner, now, out);
-///         return ended && ended->answer ? runs.end(discovery::step::found(*ended->answer), std::move(out)) : out;
-///     }
-/// };
-/// @endcode
-template <std::size_t Runs>
-class nested_runs : public any_nested_runs {
-public:
-    /// Starts the last run of these strategies; see `farewell_of`.
-    template <DiscoveryStrategy... S>
-    [[nodiscard]] step farewell(time_point now, S&... strategies) {
-        static_assert(sizeof...(S) <= Runs);
-        std::array<strategy_ref, sizeof...(S)> all{strategy_ref{&strategies}...};
-        return farewell_of(all, now);
-    }
-    /// Continues the last run of the same strategies; see `resume_farewell_of`.
-    template <DiscoveryStrategy... S>
-    [[nodiscard]] step resume_farewell(ticket outer, outcome got, time_point now, S&... strategies) {
-        std::array<strategy_ref, sizeof...(S)> all{strategy_ref{&strategies}...};
-        return resume_farewell_of(all, outer, std::move(got), now);
-    }
-};
-
-/// Calls `use` with the element of a tuple at an index that is known at run time. If there is no such element, with the
-/// last.
-///
-/// @par Example
-/// @code
-/// std::tuple<int, std::string> all{1, "two"};
-/// discovery::use_nth(all, 1, [](auto const& value) { log(value); }); // "two"
-/// @endcode
-template <std::size_t I = 0, typename Tuple, typename Use>
-decltype(auto) use_nth(Tuple& all, std::size_t index, Use&& use) {
-    if constexpr (I + 1 < std::tuple_size_v<Tuple>) {
-        if (index != I) return use_nth<I + 1>(all, index, std::forward<Use>(use));
-    }
-    return use(std::get<I>(all));
-}
 
 namespace detail {
 
@@ -302,7 +261,7 @@ private:
     [[nodiscard]] PEERKIT_DECL step finish(list_view all, step out);
 
     list_order order_;
-    any_nested_runs runs_;
+    nested_runs runs_;
     std::vector<part> parts_;
     std::size_t relevant_ = 0; ///< how many leading parts make up the answer
     candidate_check check_;    ///< empty without a node
@@ -441,7 +400,7 @@ private:
     [[nodiscard]] Derived& derived() noexcept { return static_cast<Derived&>(*this); }
 
     Strategy inner_;
-    nested_runs<2> runs_;
+    nested_runs runs_;
 };
 
 } // namespace detail

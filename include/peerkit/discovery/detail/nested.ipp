@@ -12,35 +12,24 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
-PEERKIT_DECL void list_view::ended(std::size_t i, result<std::vector<candidate>>& answer, time_point now,
-                                   step& out) const {
-    attempts[i].ends(answer, now);
-    std::string_view const whose = strategies[i].name();
-    if (!answer) {
-        out.notices().push_back({notice::severity::warning, answer.error(), std::string{whose} + " found no nodes"});
-        return;
-    }
-    detail::attribute_to(whose, *answer);
-}
-
-PEERKIT_DECL void any_nested_runs::clear() noexcept {
+PEERKIT_DECL void nested_runs::clear() noexcept {
     slots_.clear();
     free_.clear();
     leaving_ = false;
 }
 
-PEERKIT_DECL std::optional<any_nested_runs::arrival> any_nested_runs::arrived(ticket outer) noexcept {
+PEERKIT_DECL std::optional<nested_runs::arrival> nested_runs::arrived(ticket outer) noexcept {
     if (outer >= slots_.size() || slots_[outer].run == no_run) return std::nullopt;
     arrival const found{slots_[outer].run, slots_[outer].inner};
     release(outer);
     return found;
 }
 
-PEERKIT_DECL step any_nested_runs::unexpected() const noexcept {
+PEERKIT_DECL step nested_runs::unexpected() const noexcept {
     return free_.size() == slots_.size() ? step::failed(discovery_error::unexpected_answer) : step::wait();
 }
 
-PEERKIT_DECL void any_nested_runs::ask(std::size_t run, ticket inner, effect what, step& out) {
+PEERKIT_DECL void nested_runs::ask(std::size_t run, ticket inner, effect what, step& out) {
     ticket outer = static_cast<ticket>(slots_.size());
     if (free_.empty()) {
         slots_.push_back({inner, run});
@@ -53,7 +42,7 @@ PEERKIT_DECL void any_nested_runs::ask(std::size_t run, ticket inner, effect wha
     out.ask_also(outer, std::move(what));
 }
 
-PEERKIT_DECL void any_nested_runs::cancel(std::size_t run, step& out) {
+PEERKIT_DECL void nested_runs::cancel(std::size_t run, step& out) {
     for (ticket outer = 0; outer < slots_.size(); ++outer) {
         if (slots_[outer].run != run) continue;
         release(outer);
@@ -61,13 +50,13 @@ PEERKIT_DECL void any_nested_runs::cancel(std::size_t run, step& out) {
     }
 }
 
-PEERKIT_DECL std::size_t any_nested_runs::under_way(std::size_t run) const noexcept {
+PEERKIT_DECL std::size_t nested_runs::under_way(std::size_t run) const noexcept {
     std::size_t count = 0;
     for (slot const& one : slots_) count += one.run == run ? 1U : 0U;
     return count;
 }
 
-PEERKIT_DECL step any_nested_runs::end(step last, step out, std::vector<effect> watches) {
+PEERKIT_DECL step nested_runs::end(step last, step out, std::vector<effect> watches) {
     clear();
     std::vector<notice> told = std::move(out.notices());
     for (notice& n : last.notices()) told.push_back(std::move(n));
@@ -76,7 +65,7 @@ PEERKIT_DECL step any_nested_runs::end(step last, step out, std::vector<effect> 
     return last;
 }
 
-PEERKIT_DECL step any_nested_runs::farewell_of(std::span<strategy_ref> strategies, time_point now) {
+PEERKIT_DECL step nested_runs::farewell_of(std::span<strategy_ref> strategies, time_point now) {
     clear();
     leaving_ = true;
     remaining_ = strategies.size();
@@ -88,8 +77,8 @@ PEERKIT_DECL step any_nested_runs::farewell_of(std::span<strategy_ref> strategie
     return parted(std::move(out));
 }
 
-PEERKIT_DECL step any_nested_runs::resume_farewell_of(std::span<strategy_ref> strategies, ticket outer, outcome got,
-                                                      time_point now) {
+PEERKIT_DECL step nested_runs::resume_farewell_of(std::span<strategy_ref> strategies, ticket outer, outcome got,
+                                                  time_point now) {
     auto const whose = arrived(outer);
     if (!whose || whose->run >= strategies.size()) return unexpected();
     step out = step::wait();
@@ -98,7 +87,7 @@ PEERKIT_DECL step any_nested_runs::resume_farewell_of(std::span<strategy_ref> st
     return parted(std::move(out));
 }
 
-PEERKIT_DECL std::optional<nested_end> any_nested_runs::pass_on(std::size_t run, step said, step& out) {
+PEERKIT_DECL std::optional<nested_end> nested_runs::pass_on(std::size_t run, step said, step& out) {
     for (notice& n : said.notices()) out.notices().push_back(std::move(n));
     if (said.ended()) {
         cancel(run, out);
@@ -117,13 +106,13 @@ PEERKIT_DECL std::optional<nested_end> any_nested_runs::pass_on(std::size_t run,
     return std::nullopt;
 }
 
-PEERKIT_DECL void any_nested_runs::release(ticket outer) noexcept {
+PEERKIT_DECL void nested_runs::release(ticket outer) noexcept {
     slots_[outer].run = no_run;
     free_.push_back(outer);
 }
 
-PEERKIT_DECL void any_nested_runs::note_farewell(std::span<strategy_ref> strategies, std::size_t run,
-                                                 std::optional<nested_end> ended, step& out) {
+PEERKIT_DECL void nested_runs::note_farewell(std::span<strategy_ref> strategies, std::size_t run,
+                                             std::optional<nested_end> ended, step& out) {
     if (!ended) return;
     --remaining_;
     if (ended->answer) return;
@@ -134,7 +123,7 @@ PEERKIT_DECL void any_nested_runs::note_farewell(std::span<strategy_ref> strateg
     }
 }
 
-PEERKIT_DECL step any_nested_runs::parted(step out) {
+PEERKIT_DECL step nested_runs::parted(step out) {
     if (remaining_ != 0) return out;
     return end(failed_ ? step::failed(*failed_) : step::found({}), std::move(out));
 }
@@ -283,12 +272,18 @@ PEERKIT_DECL void list_run::note(list_view all, std::size_t i, std::optional<nes
                                  step& out) {
     constexpr duration min_rerun_gap = std::chrono::seconds{1}; // a watch may fire immediately every time
     part& current = parts_[i];
+    std::string_view const source = all.strategies[i].name();
     std::vector<candidate> found;
     if (ended) {
         all.attempts[i] = {};
         all.attempts[i].begins(current.started_at);
-        all.ended(i, ended->answer, now, out);
-        if (ended->answer) found = std::move(*ended->answer);
+        all.attempts[i].ends(ended->answer, now);
+        if (ended->answer) {
+            found = std::move(*ended->answer);
+        } else {
+            out.notices().push_back(
+                {notice::severity::warning, ended->answer.error(), std::string{source} + " found no nodes"});
+        }
         current.finished = true;
         current.watches = std::move(ended->watches);
         if (!current.watches.empty()) current.watch_at = saturating_add(now, min_rerun_gap);
@@ -296,8 +291,8 @@ PEERKIT_DECL void list_run::note(list_view all, std::size_t i, std::optional<nes
     } else {
         found = all.strategies[i].take_partial_answer();
         if (found.empty()) return;
-        attribute_to(all.strategies[i].name(), found);
     }
+    attribute_to(source, found);
     current.succeeded = !ended || ended->answer.has_value();
     changed_ = changed_ || found != current.found;
     current.found = std::move(found);

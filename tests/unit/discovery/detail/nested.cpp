@@ -9,7 +9,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -52,7 +51,7 @@ step asks(std::vector<ticket> const& ids) {
 }
 
 TEST_CASE("two runs with the same tickets get different ones, and each hears its own outcomes under its own") {
-    nested_runs<2> runs;
+    nested_runs runs;
     puppet a{{asks({5, 6}), asks({5})}}, b{{asks({5}), step::wait(), step::wait()}};
     step out = step::wait();
     CHECK_FALSE(runs.begin(0, a, time_point{}, out));
@@ -77,7 +76,7 @@ TEST_CASE("two runs with the same tickets get different ones, and each hears its
 }
 
 TEST_CASE("a ticket that is not under way is nobody's") {
-    nested_runs<1> runs;
+    nested_runs runs;
     CHECK_FALSE(runs.arrived(0));
     CHECK(runs.unexpected().answer().error() == discovery_error::unexpected_answer);
     puppet a{{asks({1, 2})}};
@@ -93,7 +92,7 @@ TEST_CASE("a ticket that is not under way is nobody's") {
 }
 
 TEST_CASE("what a run cancels is cancelled under the outer ticket, before it is used again") {
-    nested_runs<2> runs;
+    nested_runs runs;
     step first = asks({1});
     first.cancel(1); // not under way yet: nothing
     step second = asks({8});
@@ -112,7 +111,7 @@ TEST_CASE("what a run cancels is cancelled under the outer ticket, before it is 
 }
 
 TEST_CASE("a run that ends leaves nothing under way, and its notices and watches are not lost") {
-    nested_runs<2> runs;
+    nested_runs runs;
     puppet a{{asks({1, 2, 3}), step::found({})
                                    .with(notice{notice::severity::info, discovery_error::stalled, "bye"})
                                    .watching(discovery::watch_file{.path = "peers"})}},
@@ -133,7 +132,7 @@ TEST_CASE("a run that ends leaves nothing under way, and its notices and watches
 }
 
 TEST_CASE("beginning again cancels what an unfinished run had under way") {
-    nested_runs<1> runs;
+    nested_runs runs;
     puppet a{{asks({1, 2}), asks({1})}};
     step out = step::wait();
     CHECK_FALSE(runs.begin(0, a, time_point{}, out));
@@ -145,7 +144,7 @@ TEST_CASE("beginning again cancels what an unfinished run had under way") {
 }
 
 TEST_CASE("a run that waits for nothing has failed, whatever its neighbours wait for") {
-    nested_runs<2> runs;
+    nested_runs runs;
     puppet a{{step::wait()}}, b{{asks({1}), step::wait()}}, c{{asks({1})}};
     step out = step::wait();
     CHECK_FALSE(runs.begin(1, c, time_point{}, out));
@@ -159,7 +158,7 @@ TEST_CASE("a run that waits for nothing has failed, whatever its neighbours wait
 }
 
 TEST_CASE("a strategy that uses a ticket twice disturbs itself only") {
-    nested_runs<1> runs;
+    nested_runs runs;
     puppet a{{asks({4, 4}), step::wait(), step::found({})}};
     step out = step::wait();
     CHECK_FALSE(runs.begin(0, a, time_point{}, out));
@@ -169,7 +168,7 @@ TEST_CASE("a strategy that uses a ticket twice disturbs itself only") {
 }
 
 TEST_CASE("the end of the outer run has the notices of the way there first") {
-    nested_runs<1> runs;
+    nested_runs runs;
     step out = step::wait().with(notice{notice::severity::info, discovery_error::stalled, "one"});
     step const last = runs.end(
         step::failed(discovery_error::timed_out).with(notice{notice::severity::info, discovery_error::stalled, "two"}),
@@ -192,17 +191,8 @@ TEST_CASE("a reference to a strategy runs that strategy") {
     CHECK(ref.farewell(time_point{}).ended()); // it has none
 }
 
-TEST_CASE("a tuple can be asked for its n-th element at run time") {
-    std::tuple<int, char, long> all{1, 'b', 3L};
-    auto const size = [](auto const& element) { return sizeof element; };
-    CHECK(discovery::use_nth(all, 0, size) == sizeof(int));
-    CHECK(discovery::use_nth(all, 1, size) == sizeof(char));
-    CHECK(discovery::use_nth(all, 2, size) == sizeof(long));
-    CHECK(discovery::use_nth(all, 9, size) == sizeof(long));
-}
-
 TEST_CASE("a run that is under way is not resumed during the farewell, and late outcomes are no harm") {
-    nested_runs<2> runs;
+    nested_runs runs;
     puppet a{{asks({4})}}; // has no farewell
     step out = step::wait();
     CHECK_FALSE(runs.begin(1, a, time_point{}, out));
