@@ -39,7 +39,7 @@ std::size_t check_tree(provider_text const& strategy, std::string_view text, std
 void check_error(peerkit::error const& why, std::string_view text) {
     require(!why.field().empty());
     require(why.position() <= text.size());
-    require(!discovery::point_at(text, why).empty());
+    require(!discovery::point_at(text, why.message(), why.position()).empty());
     static discovery::provider_table const providers = discovery::standard_providers();
     require(!providers.explain(text, why).empty());
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Functions that remove this node, unusable addresses and duplicates from a list of candidates.
+// Functions that remove this node and duplicates from a list of candidates.
 #ifndef PEERKIT_DISCOVERY_CANDIDATE_FILTER_HPP
 #define PEERKIT_DISCOVERY_CANDIDATE_FILTER_HPP
 
@@ -54,27 +54,9 @@ struct own_identity {
     return is_unicast(address) && !address.is_loopback() && !address.is_link_local();
 }
 
-/// Removes all addresses for which `unwanted(ip_endpoint)` returns true, then candidates without an address.
-/// @returns the number of candidates removed
-/// @par Example
-/// @code
-/// discovery::drop_addresses(found, [](ip_endpoint const& at) { return at.address.is_loopback(); });
-/// @endcode
-template <typename Predicate>
-std::size_t drop_addresses(std::vector<candidate>& found, Predicate unwanted) {
-    return std::erase_if(found, [&unwanted](candidate& c) {
-        c.addresses.remove_if(unwanted);
-        return c.addresses.empty();
-    });
-}
-
 /// Removes this node: candidates with its id, and its addresses from all others.
 /// @returns the number of candidates removed
 PEERKIT_DECL std::size_t drop_self(std::vector<candidate>& found, own_identity const& me);
-
-/// Removes addresses that no other host can have (see `is_remote`), and those with port 0.
-/// @returns the number of candidates removed
-PEERKIT_DECL std::size_t drop_unreachable(std::vector<candidate>& found);
 
 /// Merges candidates that have the same id or share an address. The first one keeps its place and gets the addresses,
 /// labels and other facts that it lacks. Candidates with different ids are never merged.

@@ -66,9 +66,6 @@ public:
     /// Lets a run fail if a lookup has failed and the node drops all other candidates; see `set_candidate_check_in`.
     void set_candidate_check(candidate_check const& check) { source_.set_candidate_check(check); }
 
-    /// Returns the number of entries in use, including this node.
-    [[nodiscard]] std::size_t size() const noexcept { return source_.size(); }
-
 private:
     PEERKIT_DECL explicit peers_environment(peers_environment_options&& options);
 

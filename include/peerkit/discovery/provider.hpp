@@ -79,8 +79,6 @@ struct provider_limits {
 /// //        ^
 /// @endcode
 [[nodiscard]] PEERKIT_DECL std::string point_at(std::string_view text, std::string sentence, std::uint64_t position);
-/// Returns the same with the message and position of an error. `provider_table::explain` adds what to write instead.
-[[nodiscard]] PEERKIT_DECL std::string point_at(std::string_view text, error const& why);
 
 /// Returns the names of a strategy and of those in its parentheses, each once: "dns_name+mdns". Names that would make
 /// the text longer than `most` bytes are left out.

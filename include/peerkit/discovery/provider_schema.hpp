@@ -151,9 +151,6 @@ public:
     /// @param is_offset true if the position of `what` is an offset in the value; false if it means something else
     [[nodiscard]] PEERKIT_DECL error place(error const& what, char const* key, bool is_offset = true) const noexcept;
 
-    /// Returns the strategy that was passed to the constructor.
-    [[nodiscard]] provider_text const& as_written() const noexcept { return *strategy_; }
-
 private:
     [[nodiscard]] PEERKIT_DECL provider_option const* find(std::string_view key) const noexcept;
 

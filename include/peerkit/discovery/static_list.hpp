@@ -79,9 +79,6 @@ public:
     /// Lets a run fail if a lookup has failed and the node drops all other candidates; see `set_candidate_check_in`.
     void set_candidate_check(candidate_check const& check) { lookup_.set_candidate_check(check); }
 
-    /// Returns the number of entries, including this node.
-    [[nodiscard]] std::size_t size() const noexcept { return lookup_.size(); }
-
 private:
     [[nodiscard]] PEERKIT_DECL static tl::unexpected<error> refuse(error const& why) noexcept;
     PEERKIT_DECL explicit static_list(static_list_options&& options);

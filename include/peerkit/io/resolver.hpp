@@ -84,27 +84,12 @@ template <typename Request>
 template <typename R>
 concept HasResolverMove = std::move_constructible<R> && peerkit::detail::moves_safely<R>;
 
-/// `r.resolve(stop, Request)` supports one type of request.
+/// `r.resolve(stop, Request)` supports one type of request. For any type but `discovery::resolve_name`, it may fail
+/// with `unsupported`.
 template <typename R, typename Request>
 concept HasResolve = requires(R& resolver, std::shared_ptr<stop_state> stop, Request request) {
     { resolver.resolve(std::move(stop), std::move(request)) } -> std::same_as<lookup_of<Request>>;
 };
-
-/// `r.resolve(stop, discovery::resolve_name)` looks up the addresses of a host name.
-template <typename R>
-concept HasResolveName = HasResolve<R, discovery::resolve_name>;
-
-/// `r.resolve(stop, discovery::resolve_service)` looks up SRV records, or fails with `unsupported`.
-template <typename R>
-concept HasResolveService = HasResolve<R, discovery::resolve_service>;
-
-/// `r.resolve(stop, discovery::resolve_text)` looks up TXT records, or fails with `unsupported`.
-template <typename R>
-concept HasResolveText = HasResolve<R, discovery::resolve_text>;
-
-/// `r.resolve(stop, discovery::resolve_address)` looks up the host name of an address, or fails with `unsupported`.
-template <typename R>
-concept HasResolveAddress = HasResolve<R, discovery::resolve_address>;
 
 /// A resolver that does not block. `system_resolver` uses getaddrinfo, `cares_resolver` uses c-ares.
 /// docs/internals/extend.md has an example.
@@ -121,7 +106,8 @@ concept HasResolveAddress = HasResolve<R, discovery::resolve_address>;
 /// must outlive the awaitables that it returned, unless its documentation says otherwise.
 template <typename R>
 concept Resolver =
-    HasResolverMove<R> && HasResolveName<R> && HasResolveService<R> && HasResolveText<R> && HasResolveAddress<R>;
+    HasResolverMove<R> && HasResolve<R, discovery::resolve_name> && HasResolve<R, discovery::resolve_service> &&
+    HasResolve<R, discovery::resolve_text> && HasResolve<R, discovery::resolve_address>;
 
 /// Checks at compile time that `R` is a `Resolver`. If not, the error of the compiler names the missing member.
 /// @par Example
@@ -132,16 +118,16 @@ template <typename R>
 consteval bool check_resolver() {
     static_assert(HasResolverMove<R>,
                   "peerkit: a Resolver must be movable without throwing; see docs/internals/extend.md");
-    static_assert(HasResolveName<R>,
+    static_assert(HasResolve<R, discovery::resolve_name>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::resolved>> "
                   "resolve(std::shared_ptr<stop_state>, discovery::resolve_name)`; see docs/internals/extend.md");
-    static_assert(HasResolveService<R>,
+    static_assert(HasResolve<R, discovery::resolve_service>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::service_records>> "
                   "resolve(std::shared_ptr<stop_state>, discovery::resolve_service)`; see docs/internals/extend.md");
-    static_assert(HasResolveText<R>,
+    static_assert(HasResolve<R, discovery::resolve_text>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::text_records>> "
                   "resolve(std::shared_ptr<stop_state>, discovery::resolve_text)`; see docs/internals/extend.md");
-    static_assert(HasResolveAddress<R>,
+    static_assert(HasResolve<R, discovery::resolve_address>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::named>> "
                   "resolve(std::shared_ptr<stop_state>, discovery::resolve_address)`; see docs/internals/extend.md");
     return Resolver<R>;

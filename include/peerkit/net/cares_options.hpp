@@ -8,7 +8,6 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/discovery/effect.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -33,8 +32,6 @@ struct cares_options {
     std::chrono::milliseconds server_timeout{500};
     /// How many queries may run at once. Others wait, which counts towards their timeout.
     std::size_t max_queries = 256;
-    /// Which addresses to look up: IPv4, IPv6 or both. A request can restrict this further.
-    discovery::address_families families = discovery::address_families::both;
     /// The file with the system's name servers; empty: /etc/resolv.conf. It is read again when it changes.
     std::string resolv_conf{};
 };

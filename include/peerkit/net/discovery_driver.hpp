@@ -139,10 +139,7 @@ public:
     void unwatch();
 
     /// Returns the resolver.
-    /// @{
     [[nodiscard]] Lookup& resolver() noexcept { return lookup_; }
-    [[nodiscard]] Lookup const& resolver() const noexcept { return lookup_; }
-    /// @}
 
 private:
     struct running;

@@ -90,13 +90,6 @@ TEST_CASE("this node is dropped by identity, and address by address") {
     CHECK(found == std::vector{at({{"192.0.2.2", 9000}}), at({{"192.0.2.1", 9001}})});
 }
 
-TEST_CASE("addresses that no other machine can mean are dropped, and candidates left without any") {
-    std::vector<candidate> found{at({{"127.0.0.1", 9000}}), at({{"fe80::1", 9000}, {"192.0.2.1", 9000}}),
-                                 at({{"224.0.0.1", 9000}}), at({{"192.0.2.3", 0}}), candidate{}};
-    CHECK(discovery::drop_unreachable(found) == 4);
-    CHECK(found == std::vector{at({{"192.0.2.1", 9000}})});
-}
-
 TEST_CASE("candidates that share an address become one, in the place of the first, with all addresses") {
     candidate named = at({{"192.0.2.2", 9000}, {"192.0.2.3", 9000}}, 4);
     named.name = named.name.cut("db2");

@@ -74,7 +74,6 @@ TEST_CASE("a file gives candidates with labels, ports and their source; names ar
     REQUIRE(report.of<discovery::read_file>().size() == 1);
     CHECK(report.of<discovery::read_file>()[0] == discovery::read_file{"peers.txt", 512});
     CHECK(report.notices.empty());
-    CHECK(file.size() == 2);
 }
 
 TEST_CASE("a run ends with a watch for the state that was read, whether or not names are looked up") {

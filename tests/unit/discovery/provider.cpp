@@ -174,16 +174,18 @@ TEST_CASE("depth, number and length have bounds") {
 }
 
 TEST_CASE("an error is shown with its place in the text") {
-    CHECK(discovery::point_at("a x", refused("a x")) ==
-          "core: a character is not allowed here, at offset 3 ('=' after the option)\n  a x\n     ^");
-    CHECK(discovery::point_at("", refused("")) == "core: the text is empty (strategy)");
+    auto const pointed = [](std::string_view text) {
+        auto const why = refused(text);
+        return discovery::point_at(text, why.message(), why.position());
+    };
+    CHECK(pointed("a x") == "core: a character is not allowed here, at offset 3 ('=' after the option)\n  a x\n     ^");
+    CHECK(pointed("") == "core: the text is empty (strategy)");
     // Line ends do not break it, letters of several bytes are one column, and long texts are cut on both sides.
-    CHECK(discovery::point_at("a\nb=\"\xc3\xa4\"c", refused("a\nb=\"\xc3\xa4\"c")) ==
+    CHECK(pointed("a\nb=\"\xc3\xa4\"c") ==
           "core: a character is not allowed here, at offset 8 (value)\n  a b=\"\xc3\xa4\"c\n         ^");
     std::string const wide = "a k=" + std::string(100, 'v') + " !" + std::string(100, 'w');
-    CHECK(discovery::point_at(wide, refused(wide)) ==
-          "core: a character is not allowed here, at offset 105 (option)\n  " + std::string(49, 'v') + " !" +
-              std::string(25, 'w') + "\n  " + std::string(50, ' ') + "^");
+    CHECK(pointed(wide) == "core: a character is not allowed here, at offset 105 (option)\n  " + std::string(49, 'v') +
+                               " !" + std::string(25, 'w') + "\n  " + std::string(50, ' ') + "^");
 }
 
 } // namespace

@@ -79,7 +79,6 @@ outcome at(std::vector<ip_address> addresses) { return resolved{std::move(addres
 
 TEST_CASE("addresses are candidates at once, with port 9000 unless they say another") {
     static_list list = list_of("192.0.2.1, 192.0.2.2:9100 2001:db8::1\n[2001:db8::2]\t[2001:db8::3]:9200,,");
-    CHECK(list.size() == 5);
     run_report const report = run(list, names{});
     CHECK(report.asked.empty());
     CHECK(found_by(report) ==

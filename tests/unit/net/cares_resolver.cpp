@@ -190,17 +190,6 @@ TEST_CASE("only the families wanted are asked for") {
     REQUIRE(six);
     CHECK(six->addresses.size() == 1);
     CHECK(ask_for.server.queries() == 2);
-
-    // A resolver that may ask for one family only.
-    auto options = at(ask_for.server.at());
-    options.families = address_families::v4;
-    cares_resolver narrow{ask_for.loop.get_executor(), options};
-    auto const both = finish(ask_for.loop, narrow.resolve(ask_for.stop, ask("ok.pk.test")));
-    REQUIRE(both);
-    CHECK(both->addresses.size() == 1);
-    fails(finish(ask_for.loop, narrow.resolve(ask_for.stop, ask("ok.pk.test", 10s, 1, address_families::v6))),
-          discovery_error::unresolved);
-    CHECK(ask_for.server.queries() == 3);
 }
 
 TEST_CASE("no name, no record, a failure, a refusal and silence are told apart") {

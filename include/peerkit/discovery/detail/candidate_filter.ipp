@@ -15,12 +15,10 @@ PEERKIT_DECL bool own_identity::is_me(ip_endpoint const& there) const noexcept {
 }
 
 PEERKIT_DECL std::size_t drop_self(std::vector<candidate>& found, own_identity const& me) {
-    std::size_t const by_id = std::erase_if(found, [&me](candidate const& c) { return me.is_me(c.id); });
-    return by_id + drop_addresses(found, [&me](ip_endpoint const& there) { return me.is_me(there); });
-}
-
-PEERKIT_DECL std::size_t drop_unreachable(std::vector<candidate>& found) {
-    return drop_addresses(found, [](ip_endpoint const& there) { return there.port == 0 || !is_remote(there.address); });
+    return std::erase_if(found, [&me](candidate& c) {
+        c.addresses.remove_if([&me](ip_endpoint const& there) { return me.is_me(there); });
+        return me.is_me(c.id) || c.addresses.empty();
+    });
 }
 
 PEERKIT_DECL std::size_t merge_duplicates(std::vector<candidate>& found) {

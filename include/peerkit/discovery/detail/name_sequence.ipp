@@ -93,12 +93,9 @@ PEERKIT_DECL result<unsigned> name_sequence::width_of(std::string_view text) noe
     error const bad{discovery_error::bad_pattern};
     if (text == "{n}") return 1U;
     if (!text.starts_with("{n:0") || text.size() < 6 || text.size() > 7) return fail(bad);
-    unsigned width = 0;
-    for (char const c : text.substr(4, text.size() - 5)) {
-        if (c < '0' || c > '9') return fail(bad);
-        width = width * 10 + static_cast<unsigned>(c - '0');
-    }
-    return width;
+    auto const width = peerkit::detail::parse_decimal(text.substr(4, text.size() - 5));
+    if (!width) return fail(bad);
+    return static_cast<unsigned>(*width);
 }
 
 PEERKIT_DECL result<void> name_sequence::check_label(std::string_view text, std::size_t offset,

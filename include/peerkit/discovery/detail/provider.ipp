@@ -177,10 +177,6 @@ PEERKIT_DECL std::string point_at(std::string_view text, std::string sentence, s
     return sentence.append("\n  ").append(mark).append("^");
 }
 
-PEERKIT_DECL std::string point_at(std::string_view text, error const& why) {
-    return point_at(text, why.message(), why.position());
-}
-
 PEERKIT_DECL std::string names_of(provider_text const& strategy, std::size_t most) {
     std::vector<std::string_view> names;
     auto const collect = [&names](provider_text const& one, auto const& self) -> void {

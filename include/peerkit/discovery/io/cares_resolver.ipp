@@ -255,13 +255,10 @@ struct cares_resolver::engine {
         }
         auto const name = plain_name(request.host);
         if (!name) co_return fail(discovery::discovery_error::unresolved, ARES_EBADNAME, "host name");
-        auto const wants = [&](address_families other) {
-            return request.families != other && self->options.families != other;
-        };
         std::vector<discovery::dns_asking> questions;
-        if (wants(address_families::v6)) questions.push_back({.name = *name, .type = wire::dns_type::a});
-        if (wants(address_families::v4)) questions.push_back({.name = *name, .type = wire::dns_type::aaaa});
-        if (questions.empty()) co_return fail(discovery::discovery_error::unresolved, ARES_ENODATA, "families");
+        if (request.families != address_families::v6) questions.push_back({.name = *name, .type = wire::dns_type::a});
+        if (request.families != address_families::v4)
+            questions.push_back({.name = *name, .type = wire::dns_type::aaaa});
         if (is_this_machine(*name)) {
             for (discovery::dns_asking const& one : questions) {
                 itself.addresses.push_back(one.type == wire::dns_type::a ? ip_address::v4(127, 0, 0, 1)
@@ -269,9 +266,7 @@ struct cares_resolver::engine {
             }
             co_return itself;
         }
-        address_families const families =
-            request.families == address_families::both ? self->options.families : request.families;
-        detail::hosts_entry const listed = self->hosts.find(request.host, families);
+        detail::hosts_entry const listed = self->hosts.find(request.host, request.families);
         auto answer = co_await look_up<discovery::resolved>(std::move(self), std::move(stop), std::move(questions),
                                                             listed.limit(lookup_bound(request)));
         co_return listed.add_to(std::move(answer));

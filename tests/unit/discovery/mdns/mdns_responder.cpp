@@ -6,6 +6,8 @@
 
 #include "unit/discovery/mdns_link.hpp"
 
+#include <algorithm>
+#include <cstddef>
 #include <optional>
 #include <set>
 #include <string>
