@@ -3,6 +3,8 @@
 #include <peerkit/discovery/detail/peers_table.hpp>
 #include <peerkit/discovery/detail/peers_text.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

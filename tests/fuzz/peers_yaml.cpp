@@ -3,6 +3,8 @@
 #include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/peers_yaml.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <string>

@@ -74,28 +74,6 @@ struct peers_text_options {
 /// Longest entry in bytes, labels included.
 inline constexpr std::size_t max_peer_entry = 4096;
 
-/// Returns the entry as text that `parse_peers` reads.
-[[nodiscard]] inline std::string to_string(peer_entry const& entry) {
-    std::string text = entry.there.to_string();
-    for (label const& l : entry.labels) {
-        text.append(" ").append(l.key).append("=");
-        bool const plain = std::none_of(l.value.begin(), l.value.end(), [](char c) {
-            return c == ' ' || c == ',' || c == ';' || c == '"' || c == '\'' || static_cast<unsigned char>(c) >= 0x80;
-        });
-        if (plain) {
-            text += l.value;
-            continue;
-        }
-        text += '"';
-        for (char const c : l.value) {
-            if (c == '"' || c == '\\') text += '\\';
-            text += c;
-        }
-        text += '"';
-    }
-    return text;
-}
-
 /// Returns a message for the user, with the entry and what to write instead.
 /// @param where place of the entry, such as "peers.txt:3"; if empty, the message begins with "line 3", and the column
 /// if there is one

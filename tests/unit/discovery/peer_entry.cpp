@@ -2,6 +2,8 @@
 // Tests of entries as text; peers_text.cpp reads them back.
 #include <peerkit/discovery/peer_entry.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 namespace discovery = peerkit::discovery;

@@ -7,6 +7,8 @@
 
 #include <support/run_strategy.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <cstddef>

@@ -5,6 +5,8 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/discovery/detail/peers_text.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string>

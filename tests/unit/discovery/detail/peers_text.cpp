@@ -2,6 +2,8 @@
 // Tests of the grammar of written peers.
 #include <peerkit/discovery/detail/peers_text.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <cstddef>

@@ -5,6 +5,8 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/discovery/peers_yaml.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <cstddef>

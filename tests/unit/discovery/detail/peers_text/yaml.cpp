@@ -2,6 +2,8 @@
 // Tests of YAML and JSON in a plain list, and of the plain lines that resemble them.
 #include <peerkit/discovery/detail/peers_text.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <cstddef>
