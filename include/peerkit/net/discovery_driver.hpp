@@ -11,7 +11,6 @@
 #include <peerkit/discovery/detail/answers.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/discovery/io/file_watch.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/http/any_http_client.hpp>
 #include <peerkit/http/detail/http_exchange.hpp>
@@ -184,6 +183,21 @@ namespace detail {
     if (auto text = sys::environment_variable(wanted.variable)) found.text = std::move(*text);
     return found;
 }
+
+/// Carries out `discovery::watch_file` by asking for the file's state once a second, which sees changes on every file
+/// system, also those made by another machine.
+/// @par Errors `unavailable` (ECANCELED: stopped)
+template <std::convertible_to<asio::any_io_executor> Executor>
+[[nodiscard]] asio::awaitable<result<discovery::file_changed>> watch_file(
+    Executor executor, std::shared_ptr<stop_state> stop, discovery::watch_file request,
+    std::chrono::milliseconds period = std::chrono::seconds{1}) {
+    while (stamp_of(request.path) == request.seen) {
+        co_await pause_for(executor, stop, period);
+        if (stop->stopped()) co_return fail(discovery::discovery_error::unavailable, ECANCELED, "file");
+    }
+    co_return discovery::file_changed{};
+}
+
 [[nodiscard]] inline discovery_end ended(tl::unexpected<error> const& why) { return {why, {}}; }
 
 template <typename T>
@@ -383,7 +397,7 @@ asio::awaitable<discovery::outcome> basic_discovery_driver<Lookup>::carry_out(st
     if (auto* const file = std::get_if<discovery::read_file>(&what))
         co_return outcome_of(co_await read_file(executor_, stop, std::move(*file)));
     if (auto* const file = std::get_if<discovery::watch_file>(&what))
-        co_return outcome_of(co_await watch_file(executor_, stop, std::move(*file)));
+        co_return outcome_of(co_await detail::watch_file(executor_, stop, std::move(*file)));
     if (auto* const name = std::get_if<discovery::resolve_name>(&what))
         co_return outcome_of(co_await lookup_.resolve(stop, std::move(*name)));
     if (auto* const name = std::get_if<discovery::resolve_service>(&what))

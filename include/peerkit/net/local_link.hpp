@@ -20,9 +20,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Finds services on the local link and publishes a node there. `mdns_local_link` does that with multicast DNS, and
-/// `mdns_on_link` makes one for a node. The node calls all functions on its executor. All operations end when the node
-/// stops.
+/// Finds services on the local link and publishes a node there. `mdns_on_link` makes one that uses multicast DNS. The
+/// node calls all functions on its executor. All operations end when the node stops.
 /// @par Example
 /// @code
 /// config.link = net::mdns_on_link();

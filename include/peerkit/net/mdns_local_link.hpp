@@ -40,38 +40,6 @@ struct mdns_presence {
     std::vector<std::string> share{};
 };
 
-/// A `local_link` that uses multicast DNS (RFC 6762 and 6763). Programs call `mdns_on_link`.
-/// @par Example
-/// @code
-/// auto const link = std::make_shared<net::mdns_local_link>(executor, stop, net::mdns_presence{.publish = false});
-/// discovery::browse_services wanted{.service = "_peerkit._udp"};
-/// auto found = co_await link->browse(stop, std::move(wanted));
-/// @endcode
-class mdns_local_link final : public local_link {
-public:
-    /// Makes a link. Sockets are opened when it is used.
-    PEERKIT_DECL mdns_local_link(asio::any_io_executor executor, std::shared_ptr<stop_state> stop, mdns_presence how);
-
-    /// Restricts the link to the node's listen address, as `mdns_link::restrict_to` does.
-    void restrict_to(ip_address const& listening) override {
-        if (link_) link_->restrict_to(listening);
-    }
-    /// Looks for services on the link, as `mdns_link::browse` does.
-    [[nodiscard]] PEERKIT_DECL asio::awaitable<result<discovery::service_instances>> browse(
-        std::shared_ptr<stop_state> stop, discovery::browse_services wanted) override;
-    /// Publishes the node, unless `mdns_presence::publish` is false.
-    [[nodiscard]] PEERKIT_DECL result<void> publish(node_id const& id, description const& self) override;
-
-private:
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<discovery::service_instances>> no_rng();
-
-    mdns_presence how_;
-    std::shared_ptr<mdns_link> link_;
-    std::optional<mdns_link::publication_id> published_;
-    std::uint16_t port_ = 0;        ///< as published
-    std::vector<std::string> text_; ///< as published
-};
-
 /// Returns a value for `node_config::link`. With it the discovery strategy `discovery::mdns` works, and other nodes
 /// that use this strategy find the node. If `node_config::listen` has an address, only its interface is used.
 /// @par Example
