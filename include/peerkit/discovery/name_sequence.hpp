@@ -62,9 +62,9 @@ public:
                                                                  number_range numbers = {});
 
     /// Returns the number of names, at least 1.
-    [[nodiscard]] constexpr std::size_t size() const noexcept { return size_; }
+    [[nodiscard]] std::size_t size() const noexcept { return size_; }
     /// Returns the number in the name at `index`.
-    [[nodiscard]] constexpr std::uint32_t number(std::size_t index) const noexcept {
+    [[nodiscard]] std::uint32_t number(std::size_t index) const noexcept {
         return static_cast<std::uint32_t>(numbers_.first + index * numbers_.step);
     }
     /// Returns the name at `index`, which is written to `into`. Empty if `index` is not below `size()`.
@@ -85,18 +85,15 @@ private:
 
     name_sequence() = default;
 
-    [[nodiscard]] constexpr std::string_view head() const noexcept { return {text_.data(), head_size_}; }
-    /// The rest of the first label, the domain and the final dot.
-    [[nodiscard]] constexpr std::string_view tail() const noexcept { return {text_.data() + head_size_, tail_size_}; }
     /// Writes the name with this text in the place of the number.
     [[nodiscard]] PEERKIT_DECL std::string_view put(std::string_view middle, name_buffer& into) const noexcept;
     /// Writes the name with this number, which has at least `width` digits.
     [[nodiscard]] PEERKIT_DECL std::string_view put(std::uint64_t number, unsigned width,
                                                     name_buffer& into) const noexcept;
     /// Characters that fit in the place of the number.
-    [[nodiscard]] constexpr std::size_t room() const noexcept {
-        std::size_t const in_name = limits::host_name + 1 - head_size_ - tail_size_;
-        return std::min(in_name, label_limit - head_size_ - label_rest_);
+    [[nodiscard]] std::size_t room() const noexcept {
+        std::size_t const in_name = limits::host_name + 1 - head_.size() - tail_.size();
+        return std::min(in_name, label_limit - head_.size() - tail_.find('.'));
     }
 
     /// "{n}" or "{n:0W}" -> the width.
@@ -107,15 +104,12 @@ private:
     [[nodiscard]] PEERKIT_DECL static result<std::string_view> check_domain(std::string_view domain,
                                                                             std::size_t offset) noexcept;
     [[nodiscard]] PEERKIT_DECL static result<name_sequence> build(std::string_view head, std::string_view rest,
-                                                                  std::string_view domain,
-                                                                  number_range numbers) noexcept;
+                                                                  std::string_view domain, number_range numbers);
 
     number_range numbers_;
     std::size_t size_ = 1;
-    name_buffer text_{}; ///< the name without its number
-    std::uint8_t head_size_ = 0;
-    std::uint8_t tail_size_ = 0;  ///< rest of the first label, dot, domain, final dot
-    std::uint8_t label_rest_ = 0; ///< of the first label
+    std::string head_; ///< the text before the number
+    std::string tail_; ///< the rest of the first label, the domain and the final dot
 };
 
 } // namespace discovery

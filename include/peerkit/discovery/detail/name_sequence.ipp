@@ -67,16 +67,12 @@ PEERKIT_DECL std::string_view name_sequence::strange_number(std::uint64_t word, 
     return put(least + uniform(rng, 9 * least), 1, into);
 }
 
-PEERKIT_DECL std::string name_sequence::text() const {
-    std::string made{head()};
-    made.append("*").append(tail());
-    made.pop_back();
-    return made;
-}
+PEERKIT_DECL std::string name_sequence::text() const { return head_ + '*' + tail_.substr(0, tail_.size() - 1); }
 
 PEERKIT_DECL std::string_view name_sequence::put(std::string_view middle, name_buffer& into) const noexcept {
-    char* at = into.data();
-    for (std::string_view const part : {head(), middle, tail()}) at = std::copy(part.begin(), part.end(), at);
+    char* at = std::copy(head_.begin(), head_.end(), into.data());
+    at = std::copy(middle.begin(), middle.end(), at);
+    at = std::copy(tail_.begin(), tail_.end(), at);
     return {into.data(), static_cast<std::size_t>(at - into.data())};
 }
 
@@ -130,7 +126,7 @@ PEERKIT_DECL result<std::string_view> name_sequence::check_domain(std::string_vi
 }
 
 PEERKIT_DECL result<name_sequence> name_sequence::build(std::string_view head, std::string_view rest,
-                                                        std::string_view domain, number_range numbers) noexcept {
+                                                        std::string_view domain, number_range numbers) {
     if (numbers.step == 0) return fail(discovery_error::bad_option, 0, "step");
     if (numbers.first > numbers.last || numbers.last > most) {
         return fail(discovery_error::bad_range, numbers.first, "range");
@@ -147,16 +143,9 @@ PEERKIT_DECL result<name_sequence> name_sequence::build(std::string_view head, s
     std::size_t const name = label + (domain.empty() ? 0 : 1 + domain.size());
     if (name > limits::host_name) return fail(discovery_error::bad_pattern, name, "name");
 
-    made.head_size_ = static_cast<std::uint8_t>(head.size());
-    made.label_rest_ = static_cast<std::uint8_t>(rest.size());
-    made.tail_size_ = static_cast<std::uint8_t>(name + 1 - head.size() - longest);
-    char* at = std::copy(head.begin(), head.end(), made.text_.data());
-    at = std::copy(rest.begin(), rest.end(), at);
-    if (!domain.empty()) {
-        *at++ = '.';
-        at = std::copy(domain.begin(), domain.end(), at);
-    }
-    *at = '.';
+    made.head_ = head;
+    made.tail_.append(rest).append(".");
+    if (!domain.empty()) made.tail_.append(domain).append(".");
     return made;
 }
 
