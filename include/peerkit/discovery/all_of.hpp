@@ -4,7 +4,6 @@
 #define PEERKIT_DISCOVERY_ALL_OF_HPP
 
 #include <peerkit/detail/config.hpp>
-#include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/detail/nested.hpp>
 #include <peerkit/discovery/strategy.hpp>
 

@@ -10,7 +10,6 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>

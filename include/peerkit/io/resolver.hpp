@@ -18,7 +18,6 @@
 #include <concepts>
 #include <cstdint>
 #include <memory>
-#include <type_traits>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE

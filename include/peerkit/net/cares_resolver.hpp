@@ -15,7 +15,6 @@
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/resolver.hpp>
 #include <peerkit/net/cares_options.hpp>
-#include <peerkit/sys/socket.hpp>
 #include <peerkit/wire/detail/dns_message.hpp>
 #include <peerkit/wire/detail/dns_name.hpp>
 
@@ -24,7 +23,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <chrono>
 #include <concepts>
 #include <cstddef>

@@ -29,7 +29,6 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-#include <asio/co_spawn.hpp>
 #include <asio/error_code.hpp>
 #include <asio/post.hpp>
 #include <asio/redirect_error.hpp>
@@ -38,12 +37,9 @@
 #include <cerrno>
 #include <chrono>
 #include <concepts>
-#include <cstdlib>
-#include <deque>
 #include <functional>
 #include <list>
 #include <memory>
-#include <unordered_map>
 #include <utility>
 #include <variant>
 #include <vector>

@@ -10,8 +10,6 @@
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/mdns/mdns_protocol.hpp>
-#include <peerkit/io/detail/convert.hpp>
-#include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/error.hpp>
 #include <peerkit/io/interfaces.hpp>
 #include <peerkit/sys/interfaces.hpp>

@@ -4,7 +4,6 @@
 #define PEERKIT_DISCOVERY_MDNS_MDNS_PROTOCOL_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>

@@ -19,7 +19,6 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-#include <asio/post.hpp>
 
 #include <atomic>
 #include <cerrno>
