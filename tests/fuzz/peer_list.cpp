@@ -52,7 +52,9 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
         under_way.pop_back();
     }
     require(next.ended() && next.answer().has_value());
-    require(next.answer()->size() == list->size() && lookups <= list->size());
+    std::vector<std::string> sources; // one per entry
+    list->append_sources(sources);
+    require(next.answer()->size() == sources.size() && lookups <= sources.size());
     for (discovery::candidate const& c : *next.answer()) {
         require(c.addresses.size() == 1 && c.addresses.front().port != 0);
         again.append(c.addresses.front().to_string()).append(" ");

@@ -2,6 +2,8 @@
 // Tests of reading a part of a line, and of what is said of refused labels. peers_text.cpp has the grammar.
 #include <peerkit/discovery/detail/peer_words.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string_view>

@@ -2,6 +2,8 @@
 // Tests of which names stand above hosts and ports. peers_table.cpp reads whole rows.
 #include <peerkit/discovery/detail/peers_table.hpp>
 
+#include "support/peer_entry_text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string>
