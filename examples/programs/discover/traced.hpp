@@ -98,7 +98,7 @@ private:
 
     peerkit::discovery::any_strategy inner_;
     provider_log* log_;
-    peerkit::discovery::nested_runs<2> runs_;
+    peerkit::discovery::nested_runs runs_;
     bool may_wait_ = false; ///< once in a run
 };
 

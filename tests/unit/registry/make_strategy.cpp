@@ -30,7 +30,7 @@ using words = std::vector<std::string>;
 
 any_strategy made(std::string_view text) {
     auto one = registry::make_strategy(text, {.seed = 3});
-    REQUIRE_MESSAGE(one, discovery::point_at(text, one ? peerkit::error{discovery_error::stalled} : one.error()));
+    REQUIRE_MESSAGE(one, (std::string{text} + ": " + (one ? "" : one.error().message())));
     return std::move(*one);
 }
 /// The URLs that one run asks, when nothing answers.

@@ -51,7 +51,7 @@ private:
     peerkit::discovery::any_strategy retiring_; ///< the farewell of the replaced strategy, until it has ended
     std::shared_ptr<strategy_slot> slot_;
     peerkit::discovery::candidate_check check_; ///< kept for a strategy that takes over in the middle of a run
-    peerkit::discovery::nested_runs<1> runs_;
+    peerkit::discovery::nested_runs runs_;
     bool has_stale_candidates_ = false; ///< the node still uses the answer of the replaced strategy
 };
 
