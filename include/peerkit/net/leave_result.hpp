@@ -5,10 +5,6 @@
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/discovery/strategy.hpp>
-
-#include <functional>
-#include <optional>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -20,9 +16,6 @@ struct leave_result : result<void> {
     /// Converts a plain result.
     explicit leave_result(result<void> const& outcome) : result<void>{outcome} {}
 };
-
-/// Describes the data that a class would discard if its node stopped now. It must not throw.
-using loss_source = std::function<std::optional<discovery::notice>()>;
 
 } // namespace net
 PEERKIT_END_NAMESPACE

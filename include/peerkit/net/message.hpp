@@ -26,6 +26,7 @@
 #include <exception>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -171,6 +172,8 @@ using backlog_count = std::function<std::size_t()>;
 using backlog_source = std::function<backlog_count(bool leaves)>;
 /// Returns the current problems of a class; see `node_base::add_troubles`.
 using trouble_source = std::function<std::vector<peerkit::node::trouble>()>;
+/// Describes the data that a class would discard if its node stopped now. It must not throw.
+using loss_source = std::function<std::optional<peerkit::node::trouble>()>;
 
 namespace detail {
 

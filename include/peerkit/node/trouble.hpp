@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Connectivity problems between this node and others.
+// Problems to tell the operator about.
 #ifndef PEERKIT_NODE_TROUBLE_HPP
 #define PEERKIT_NODE_TROUBLE_HPP
 
@@ -16,11 +16,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
-/// A connectivity problem, as reported by `net::node::troubles` and `node_core::for_each_trouble`.
+/// A problem, as reported by `net::node::troubles` and `node_core::for_each_trouble`.
 ///
-/// `net::node::troubles` also reports problems with maps. These have a `data::data_error` in `why`, no `where`, and the
-/// whole message in `nodes`; `lasting` then marks a map that is not ready. Faulty access lists and dropped revocations
-/// likewise have no `where`.
+/// A connectivity problem names the other node in `where`. Any other problem, such as that of a map, a faulty access
+/// list or a dropped revocation, is described in `text`.
 ///
 /// @par Example
 /// @code
@@ -29,31 +28,29 @@ namespace node {
 /// });
 /// @endcode
 struct trouble {
+    error why;           ///< a `gossip::contact_error`, the connection's error, or a map's `data::data_error`
+    std::string text{};  ///< a sentence that says what is wrong and what to do; empty for a connectivity problem
     ip_endpoint where{}; ///< the other node; its port is 0 if unknown
-    error why;           ///< a `gossip::contact_error`, or the connection's error
-    /// True if the problem will not clear by itself: either a misconfiguration has left this node alone, or another
-    /// node is using its identity. Unauthenticated packets never set this.
+    /// True if the problem makes this node unready: a misconfiguration has left it alone, another node is using its
+    /// identity, or a map is not ready. Unauthenticated packets never set this.
     bool lasting = false;
     std::uint32_t times = 0; ///< number of occurrences
     time_point reported{};   ///< when it was last due to be logged; zero if never
     std::string nodes{};     ///< the two nodes that share `where`, or the member that has no path
 
     /// Returns true if the problem concerns the connection to another node.
-    [[nodiscard]] bool has_peer() const noexcept {
-        return why.domain() != "data" && (where != ip_endpoint{} || nodes.empty() ||
-                                          why.domain() == domain_of<gossip::contact_error>::get().name);
-    }
-    /// Returns the address and the reason as one sentence.
+    [[nodiscard]] bool has_peer() const noexcept { return text.empty(); }
+    /// Returns the problem as one sentence: `text`, or else the address and the reason.
     [[nodiscard]] std::string message() const {
-        if (!has_peer()) return nodes;
-        std::string text = where.port != 0 ? where.to_string() : "a node at " + where.address.to_string();
+        if (!has_peer()) return text;
+        std::string line = where.port != 0 ? where.to_string() : "a node at " + where.address.to_string();
         if (why.domain() == domain_of<gossip::contact_error>::get().name)
-            text.append(" ").append(why.sentence());
+            line.append(" ").append(why.sentence());
         else if (why.system_code())
-            text.append(" cannot be reached: ").append(why.system_code().message());
+            line.append(" cannot be reached: ").append(why.system_code().message());
         else
-            text.append(": ").append(why.message());
-        return nodes.empty() ? text : text.append(": ").append(nodes);
+            line.append(": ").append(why.message());
+        return nodes.empty() ? line : line.append(": ").append(nodes);
     }
 };
 

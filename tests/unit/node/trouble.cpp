@@ -17,23 +17,23 @@ ip_address const peer_address = ip_address::v4(192, 0, 2, 7);
 } // namespace
 
 TEST_CASE("a problem's message gives the address, the port and the cause") {
-    CHECK(node::trouble{{peer_address, 9000}, contact_error::other_network_key}.message() ==
+    CHECK(node::trouble{.why = contact_error::other_network_key, .where = {peer_address, 9000}}.message() ==
           "192.0.2.7:9000 uses another network key");
 }
 
 TEST_CASE("a problem's message omits an unknown port") {
-    CHECK(node::trouble{{peer_address, 0}, contact_error::other_network_name}.message() ==
+    CHECK(node::trouble{.why = contact_error::other_network_name, .where = {peer_address, 0}}.message() ==
           "a node at 192.0.2.7 uses another network name");
 }
 
 TEST_CASE("a problem's message includes an error from another layer") {
     error const why{core_error::not_found};
-    CHECK(node::trouble{{peer_address, 9000}, why}.message() == "192.0.2.7:9000: " + why.message());
+    CHECK(node::trouble{.why = why, .where = {peer_address, 9000}}.message() == "192.0.2.7:9000: " + why.message());
 }
 
 TEST_CASE("a problem's message includes the text of a system error") {
     error const why{discovery::discovery_error::unavailable, static_cast<std::uint64_t>(std::errc::host_unreachable)};
-    CHECK(node::trouble{{peer_address, 9000}, why}.message() ==
+    CHECK(node::trouble{.why = why, .where = {peer_address, 9000}}.message() ==
           "192.0.2.7:9000 cannot be reached: " + why.system_code().message());
 }
 
@@ -57,7 +57,7 @@ TEST_CASE("lists, DNS and registries are expected to list only members, but tail
 }
 
 TEST_CASE("an address conflict's message names both nodes") {
-    node::trouble t{{peer_address, 9000}, contact_error::double_address};
+    node::trouble t{.why = contact_error::double_address, .where = {peer_address, 9000}};
     t.nodes = "a (01) and b (02)";
     CHECK(t.message() == "192.0.2.7:9000 is the address of two machines: a (01) and b (02)");
 }

@@ -69,13 +69,17 @@ PEERKIT_DECL std::vector<trouble> joiner::troubles(gossip::engine_core const& en
     bool const alone = engine.alive_count() < 2;
     if (conflict.proven()) {
         note const* const failure = failures_.find(conflict.where(), now);
-        found.push_back({conflict.where(), contact_error::identity_in_use, true, 1,
-                         failure != nullptr ? failure->reported : time_point{}});
+        found.push_back({.why = contact_error::identity_in_use,
+                         .where = conflict.where(),
+                         .lasting = true,
+                         .times = 1,
+                         .reported = failure != nullptr ? failure->reported : time_point{}});
     }
     failures_.for_each(now, [&](note const& failure) {
         if (conflict.proven() && failure.where == conflict.where()) return;
         if (*failure.why == contact_error::unreachable_address && engine.has_relay_at(failure.where)) return;
-        trouble problem{failure.where, *failure.why, false, failure.times, failure.reported};
+        trouble problem{
+            .why = *failure.why, .where = failure.where, .times = failure.times, .reported = failure.reported};
         if (problem.why == contact_error::identity_in_use) {
             // A duplicate that cannot be challenged counts as present for as long as it keeps announcing itself.
             bool const is_stale = failure.last <= conflict.gone() || now - failure.last >= std::chrono::minutes{1};
@@ -91,14 +95,20 @@ PEERKIT_DECL std::vector<trouble> joiner::troubles(gossip::engine_core const& en
         found.push_back(std::move(problem));
     });
     engine.for_each_cut_off([&](gossip::member_view const& member, time_point since) {
-        found.push_back({member.record().first_endpoint(), contact_error::no_relay, false, 1, since,
-                         std::string{member.record().name()}});
+        found.push_back({.why = contact_error::no_relay,
+                         .where = member.record().first_endpoint(),
+                         .times = 1,
+                         .reported = since,
+                         .nodes = std::string{member.record().name()}});
     });
     foreign.for_each(now, [&](note const& sender) {
         bool const is_shared = *sender.why == contact_error::double_address;
         if (!is_shared && failures_.find(sender.where, now) != nullptr) return; // reported above
-        found.push_back({sender.where, *sender.why, false, sender.times, sender.reported,
-                         is_shared ? engine.nodes_at(sender.where) : std::string{}});
+        found.push_back({.why = *sender.why,
+                         .where = sender.where,
+                         .times = sender.times,
+                         .reported = sender.reported,
+                         .nodes = is_shared ? engine.nodes_at(sender.where) : std::string{}});
     });
     return found;
 }

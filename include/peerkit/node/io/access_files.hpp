@@ -45,9 +45,6 @@ private:
     gossip::access_lists file_bans_; ///< the deny file as of the last `update`
 };
 
-/// Returns the warning for a node that its own access lists exclude.
-[[nodiscard]] PEERKIT_DECL discovery::notice self_exclusion_warning(node_id const& self);
-
 } // namespace net::detail
 PEERKIT_END_NAMESPACE
 

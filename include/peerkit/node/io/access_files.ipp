@@ -4,16 +4,18 @@
 #define PEERKIT_NODE_IO_ACCESS_FILES_IPP
 
 #include <peerkit/node/io/access_files.hpp>
+#include <peerkit/node/io/node_logger.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 /// Says what is wrong with a list, and what is in force meanwhile.
-[[nodiscard]] inline std::string describe_fault(node_id_file const& file) {
+[[nodiscard]] inline peerkit::node::trouble describe_fault(node_id_file const& file, error const& why) {
     bool const allows = file.used_for() == node_id_file::use::allowed;
-    return file.fault() + "; until it is fixed, the list " + (allows ? "admits " : "denies ") +
-           std::to_string(file.ids().size()) + (file.ids().size() == 1 ? " id" : " ids") +
-           "; see upgrade step \"Faulty access lists\"";
+    std::string text = file.fault() + "; until it is fixed, the list " + (allows ? "admits " : "denies ") +
+                       std::to_string(file.ids().size()) + (file.ids().size() == 1 ? " id" : " ids") +
+                       "; see upgrade step \"Faulty access lists\"";
+    return {.why = why, .text = std::move(text), .times = 1};
 }
 
 PEERKIT_DECL result<void> access_files::read(gossip::access_lists& lists) {
@@ -30,8 +32,7 @@ PEERKIT_DECL bool access_files::poll(discovery::notice_handler const& warn) {
     for (node_id_file* const file : {&allowed_, &banned_}) {
         if (file->path().empty() || !file->follow()) continue;
         changed = true;
-        if (auto const& failure = file->trouble())
-            warn({discovery::notice::severity::warning, *failure, describe_fault(*file), true});
+        if (auto const& failure = file->trouble()) warn(to_warning(describe_fault(*file, *failure)));
     }
     return changed;
 }
@@ -50,16 +51,9 @@ PEERKIT_DECL void access_files::update(gossip::access_lists& lists) {
 PEERKIT_DECL std::vector<peerkit::node::trouble> access_files::troubles() const {
     std::vector<peerkit::node::trouble> found;
     for (node_id_file const* const file : {&allowed_, &banned_}) {
-        if (file->trouble()) found.push_back({.why = *file->trouble(), .times = 1, .nodes = describe_fault(*file)});
+        if (file->trouble()) found.push_back(describe_fault(*file, *file->trouble()));
     }
     return found;
-}
-
-PEERKIT_DECL discovery::notice self_exclusion_warning(node_id const& self) {
-    return {discovery::notice::severity::warning, gossip::gossip_error::not_admitted,
-            "this node's access lists do not admit its own id, " + self.to_string() +
-                "; members with the same lists will ignore it",
-            true};
 }
 
 } // namespace net::detail

@@ -83,7 +83,7 @@ PEERKIT_DECL void address_advertiser::warn_of_link_problem(ip_address const& pee
                               (peer.family() == ip_family::v4 ? "IPv4" : "IPv6") +
                               " link-local address; add one to the interface that leads to the peer, and do not bind "
                               "the node to another address";
-    logger_.emit({discovery::notice::severity::warning, net_error::no_address, std::move(text), true});
+    logger_.warn({net_error::no_address, std::move(text)});
 }
 
 PEERKIT_DECL std::vector<typed_address> address_advertiser::select_addresses(

@@ -138,7 +138,7 @@ PEERKIT_DECL asio::awaitable<void> discovery_runner::run(pointer self) {
 PEERKIT_DECL peerkit::node::discovery_report discovery_runner::explain() {
     peerkit::node::discovery_report report = context_.logic().explain_discovery(context_.now());
     for (peerkit::node::candidate_report& candidate : report.candidates) {
-        if (candidate.why) candidate.why = classify_cause({candidate.address, *candidate.why}).why;
+        if (candidate.why) candidate.why = classify_cause({*candidate.why}).why;
     }
     log_.complete(report, strategy_);
     return report;
@@ -161,12 +161,10 @@ PEERKIT_DECL void discovery_runner::on_partial_result(std::vector<discovery::can
 PEERKIT_DECL void discovery_runner::warn_of_dropped(std::uint64_t dropped, std::size_t found) {
     bool const was_overflowing = std::exchange(is_overflowing_, dropped != 0);
     if (dropped == 0 || was_overflowing) return;
-    logger_.emit({discovery::notice::severity::warning,
-                  {discovery::discovery_error::left_out, dropped, "candidates"},
+    logger_.warn({{discovery::discovery_error::left_out, dropped, "candidates"},
                   "discovery found " + std::to_string(found) + " machines and dropped " + std::to_string(dropped) +
                       "; the limit is " + std::to_string(context_.logic().candidates().bounds().candidates) +
-                      " (max_candidates), so narrow the search or raise it",
-                  true});
+                      " (max_candidates), so narrow the search or raise it"});
 }
 
 PEERKIT_DECL asio::awaitable<void> discovery_runner::resolve(pointer self, ip_address address) {

@@ -130,8 +130,8 @@ PEERKIT_DECL result<void> flush_operation::report_losses() const {
         auto const source = weak.lock();
         auto const loss = source ? (*source)() : std::nullopt;
         if (!loss) continue;
-        outcome = fail(loss->what);
-        runtime_->notices().emit(*loss);
+        outcome = fail(loss->why);
+        runtime_->notices().warn(*loss);
     }
     return outcome;
 }
@@ -153,10 +153,8 @@ PEERKIT_DECL result<void> flush_operation::report_unconfirmed() const {
         total += count;
     }
     if (outcome) return outcome;
-    runtime_->notices().emit({discovery::notice::severity::warning,
-                              {net_error::not_delivered, total},
-                              "leaving the cluster with unacknowledged data, which may be lost (" + text + ')',
-                              true});
+    runtime_->notices().warn({{net_error::not_delivered, total},
+                              "leaving the cluster with unacknowledged data, which may be lost (" + text + ')'});
     return outcome;
 }
 

@@ -746,7 +746,7 @@ PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_loss_source(loss_source s
     return detail::add_source(runtime_->loss_sources(), std::move(source));
 }
 
-PEERKIT_NODE_DECL void node_base::add_past_loss(discovery::notice loss) {
+PEERKIT_NODE_DECL void node_base::add_past_loss(peerkit::node::trouble loss) {
     runtime_->past_loss() = add_loss_source([loss = std::move(loss)] { return loss; });
 }
 

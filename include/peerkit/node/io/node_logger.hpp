@@ -29,8 +29,9 @@ namespace net::detail {
 /// Maps a transport error to the `gossip::contact_error` that an operator can act on, where there is one.
 [[nodiscard]] PEERKIT_DECL peerkit::node::trouble classify_cause(peerkit::node::trouble problem) noexcept;
 
-/// Returns a warning that describes the problem. Its `what` is always a `gossip::contact_error`.
+/// Returns a warning that describes the problem. For a connectivity problem, its `what` is a `gossip::contact_error`.
 [[nodiscard]] inline discovery::notice to_warning(peerkit::node::trouble const& problem) {
+    if (!problem.has_peer()) return {discovery::notice::severity::warning, problem.why, problem.text, true};
     bool const is_contact_error = problem.why.domain() == domain_of<gossip::contact_error>::get().name;
     return {discovery::notice::severity::warning,
             is_contact_error ? problem.why : error{gossip::contact_error::not_connected}, problem.message()};
@@ -39,9 +40,9 @@ namespace net::detail {
 /// Returns the problem of a node that had no room for a revocation.
 [[nodiscard]] inline peerkit::node::trouble dropped_revocations() {
     return {.why = gossip::gossip_error::table_full,
-            .times = 1,
-            .nodes = "a revocation did not fit in the member table (max_members) or the store (16,384 records), so its "
-                     "identity could rejoin; put the revoked identities on the deny list"};
+            .text = "a revocation did not fit in the member table (max_members) or the store (16,384 records), so its "
+                    "identity could rejoin; put the revoked identities on the deny list",
+            .times = 1};
 }
 
 /// Calls the handler set with `node_base::on_notice`, unless the node has stopped. Peers must not be able to flood the
@@ -52,6 +53,7 @@ public:
 
     void set_handler(discovery::notice_handler handler) { handler_ = shared_handler(std::move(handler)); }
     PEERKIT_DECL void emit(discovery::notice const& notice);
+    void warn(peerkit::node::trouble const& problem) { emit(to_warning(problem)); }
     /// Returns `emit` as a function object, whose caller must keep the node alive.
     [[nodiscard]] discovery::notice_handler as_handler() {
         return [this](discovery::notice const& notice) { emit(notice); };

@@ -29,10 +29,8 @@ PEERKIT_DECL void node_logger::emit(discovery::notice const& notice) {
 }
 
 PEERKIT_DECL void node_logger::emit_new_problems() {
-    if (context_.logic().has_dropped_revocations() && !std::exchange(has_logged_revocations_, true)) {
-        peerkit::node::trouble const problem = dropped_revocations();
-        emit({discovery::notice::severity::warning, problem.why, problem.message(), true});
-    }
+    if (context_.logic().has_dropped_revocations() && !std::exchange(has_logged_revocations_, true))
+        warn(dropped_revocations());
     if (context_.logic().last_trouble() <= last_problem_at_) return;
     time_point const last_check = std::exchange(last_problem_at_, context_.logic().last_trouble());
     std::vector<peerkit::node::trouble> new_problems;
@@ -48,7 +46,7 @@ PEERKIT_DECL void node_logger::emit_new_problems() {
         if (is_recent && !is_ongoing) new_problems.push_back(classify_cause(problem));
     });
     // Only after the iteration, because the handler may re-enter the core.
-    for (peerkit::node::trouble const& problem : new_problems) emit(to_warning(problem));
+    for (peerkit::node::trouble const& problem : new_problems) warn(problem);
 }
 
 PEERKIT_DECL void node_logger::emit_rate_limited(rate_limit& limit, error kind, std::string subject,
@@ -60,7 +58,7 @@ PEERKIT_DECL void node_logger::emit_rate_limited(rate_limit& limit, error kind, 
     subject += " failed";
     if (std::uint64_t const skipped = std::exchange(limit.suppressed, 0) - 1; skipped != 0)
         subject += " (and " + std::to_string(skipped) + " more times since the last report)";
-    emit({discovery::notice::severity::warning, kind, subject.append(": ").append(reason), true});
+    warn({kind, subject.append(": ").append(reason)});
 }
 
 } // namespace net::detail

@@ -6,6 +6,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/access_lists.hpp>
+#include <peerkit/gossip/error.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/node/io/access_files.hpp>
 #include <peerkit/node/io/key_keeper.hpp>
@@ -67,7 +68,10 @@ private:
     void set_access(gossip::access_lists lists) {
         bool const admits_itself = lists.admits(context_.logic().id());
         context_.logic().set_access(std::move(lists), context_.now(), context_.outbox());
-        if (!admits_itself) logger_.emit(self_exclusion_warning(context_.logic().id()));
+        if (admits_itself) return;
+        logger_.warn({gossip::gossip_error::not_admitted, "this node's access lists do not admit its own id, " +
+                                                              context_.logic().id().to_string() +
+                                                              "; members with the same lists will ignore it"});
     }
     [[nodiscard]] static asio::awaitable<void> watch(std::shared_ptr<trust_watcher> self) {
         node_context& context = self->context_;

@@ -11,7 +11,7 @@ using gossip::contact_error;
 
 namespace {
 
-node::trouble caused_by(error const& cause) { return {{ip_address::v4(192, 0, 2, 7), 9000}, cause}; }
+node::trouble caused_by(error const& cause) { return {.why = cause, .where = {ip_address::v4(192, 0, 2, 7), 9000}}; }
 
 } // namespace
 
@@ -36,4 +36,12 @@ TEST_CASE("a problem's warning has the full message as its text and a contact er
     CHECK(warning.what == contact_error::other_network_key);
     CHECK(net::detail::to_warning(caused_by({net::net_error::dial_failed, EHOSTUNREACH})).what ==
           contact_error::not_connected);
+}
+
+TEST_CASE("a problem without a peer keeps its code and text in the warning") {
+    node::trouble const problem{net::net_error::no_address, "add an address"};
+    CHECK_FALSE(problem.has_peer());
+    CHECK(problem.message() == "add an address");
+    CHECK(net::detail::to_warning(problem).what == net::net_error::no_address);
+    CHECK(to_string(net::detail::to_warning(problem)) == "add an address");
 }

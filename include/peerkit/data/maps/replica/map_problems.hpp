@@ -10,6 +10,7 @@
 #include <peerkit/data/maps/replica/map_store.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/node/trouble.hpp>
 
 #include <chrono>
 #include <map>
@@ -21,11 +22,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-struct map_problem {
-    error code;
-    std::string text; ///< a sentence that names the map and says what to do
-};
-
 /// Detects the problems that both kinds of map can have.
 class map_problems {
 public:
@@ -33,7 +29,7 @@ public:
 
     /// "the map NAME"
     [[nodiscard]] PEERKIT_DECL std::string subject() const;
-    [[nodiscard]] PEERKIT_DECL std::vector<map_problem> current() const;
+    [[nodiscard]] PEERKIT_DECL std::vector<node::trouble> current() const;
     /// Explains why the group has not settled, as the rest of a sentence about the map.
     [[nodiscard]] static std::string waiting_for_peers() {
         return " is waiting for this node to find its peers; if it is the first node of a new cluster, start a second "
@@ -44,7 +40,7 @@ public:
     /// Whether `log` is due. It limits how often a map has to compute its problems.
     [[nodiscard]] bool is_log_due() const { return group_.node().now() >= next_log_; }
     /// Logs each kind of problem once it has lasted for `log_delay`, and again only after it has ended.
-    PEERKIT_DECL void log(std::vector<map_problem> const& problems);
+    PEERKIT_DECL void log(std::vector<node::trouble> const& problems);
     PEERKIT_DECL void on_event(gossip::event const& event);
 
 private:

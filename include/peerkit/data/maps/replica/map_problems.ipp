@@ -15,8 +15,8 @@ PEERKIT_DECL std::string map_problems::subject() const {
     return "the map " + topic.substr(topic.rfind('/') + 1);
 }
 
-PEERKIT_DECL std::vector<map_problem> map_problems::current() const {
-    std::vector<map_problem> problems;
+PEERKIT_DECL std::vector<node::trouble> map_problems::current() const {
+    std::vector<node::trouble> problems;
     if (store_.is_full()) {
         problems.push_back({{data_error::map_full, store_.max_size()},
                             subject() + " is full on this node, at its limit of " + std::to_string(store_.max_size()) +
@@ -39,18 +39,19 @@ PEERKIT_DECL std::vector<map_problem> map_problems::current() const {
     return problems;
 }
 
-PEERKIT_DECL void map_problems::log(std::vector<map_problem> const& problems) {
+PEERKIT_DECL void map_problems::log(std::vector<node::trouble> const& problems) {
     time_point const now = group_.node().now();
     next_log_ = now + std::chrono::seconds{1};
     auto const earlier = std::exchange(log_at_, {});
-    for (auto const& [code, text] : problems) {
+    for (node::trouble const& problem : problems) {
+        error const& code = problem.why;
         // These are logged when they happen.
         if (code == data_error::disk_behind || code == data_error::partitions_lost) continue;
         auto const known = earlier.find(code.value());
         time_point& due = log_at_[code.value()] = known != earlier.end() ? known->second : now + log_delay;
         if (now < due) continue;
         due = never;
-        group_.node().notify(code, text);
+        group_.node().notify(code, problem.text);
     }
 }
 
