@@ -5,7 +5,6 @@
 
 #include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/event_queue.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/member_changes.hpp>
 #include <peerkit/io/cancellation.hpp>

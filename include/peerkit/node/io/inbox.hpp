@@ -10,12 +10,12 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/gossip/delivery.hpp>
-#include <peerkit/gossip/detail/event_queue.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/error.hpp>
 #include <peerkit/net/message.hpp>
+#include <peerkit/node/io/bounded_queue.hpp>
 #include <peerkit/sys/descriptor.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -146,7 +146,6 @@ private:
     /// Returns false if the queue is full, and counts the message as dropped unless its sender will get an error.
     [[nodiscard]] PEERKIT_DECL bool try_admit(gossip::delivery const& delivery);
     [[nodiscard]] PEERKIT_DECL std::optional<gossip::event> next_event();
-    [[nodiscard]] PEERKIT_DECL discovery::notice next_notice();
     /// Returns the number of calls that `poll` would make.
     [[nodiscard]] PEERKIT_DECL std::size_t size() const noexcept;
     [[nodiscard]] bool empty() const noexcept { return size() == 0; }
@@ -156,11 +155,10 @@ private:
     std::mutex mutex_;
     std::condition_variable work_arrived_, strand_released_;
     strand event_order_; ///< also for notices
-    gossip::event_queue events_{capacity};
+    bounded_queue<gossip::event> events_{capacity, lagged_event};
     std::deque<queued_call> calls_;
     std::uint32_t dropped_messages_ = 0; ///< since the last `lagged` event
-    std::deque<discovery::notice> notices_;
-    std::size_t dropped_notices_ = 0;
+    bounded_queue<discovery::notice> notices_{capacity, lagged_notice};
     std::shared_ptr<discovery::notice_handler const> on_notice_;
     std::size_t interrupts_ = 0;
     std::vector<poller*> pollers_;

@@ -6,7 +6,6 @@
 #include <peerkit/node/io/inbox.hpp>
 
 #include <peerkit/io/detail/tasks.hpp>
-#include <peerkit/node/io/slow_handler_warning.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
@@ -80,11 +79,7 @@ PEERKIT_DECL void inbox::push(gossip::event const& event) {
 
 PEERKIT_DECL void inbox::push(discovery::notice const& notice) {
     std::lock_guard const locked{mutex_};
-    notices_.push_back(notice);
-    if (notices_.size() > capacity) {
-        notices_.pop_front();
-        ++dropped_notices_;
-    }
+    notices_.push(notice);
     if (on_notice_) signal_ready();
 }
 
@@ -161,7 +156,7 @@ PEERKIT_DECL std::size_t inbox::poll(duration timeout, std::function<void(gossip
         } else if (has_notice()) {
             auto handler = on_notice_;
             // Release the handler while unlocked, for the same reason as below.
-            run(locked, &event_order_, [&, notice = next_notice()] { (*std::exchange(handler, nullptr))(notice); });
+            run(locked, &event_order_, [&, notice = *notices_.pop()] { (*std::exchange(handler, nullptr))(notice); });
         } else if (auto const found = next_call(); found != calls_.end()) {
             queued_call next = std::move(*found);
             calls_.erase(found);
@@ -180,9 +175,8 @@ PEERKIT_DECL void inbox::clear() {
     std::lock_guard const locked{mutex_};
     while (events_.pop()) {}
     calls_.clear();
-    notices_.clear();
+    while (notices_.pop()) {}
     dropped_messages_ = 0;
-    dropped_notices_ = 0;
     clear_ready();
 }
 
@@ -241,15 +235,8 @@ PEERKIT_DECL std::optional<gossip::event> inbox::next_event() {
                          .count = std::exchange(dropped_messages_, 0U)};
 }
 
-PEERKIT_DECL discovery::notice inbox::next_notice() {
-    if (dropped_notices_ != 0) return slow_handler_warning("the notice handler", std::exchange(dropped_notices_, 0U));
-    discovery::notice next = std::move(notices_.front());
-    notices_.pop_front();
-    return next;
-}
-
 PEERKIT_DECL std::size_t inbox::size() const noexcept {
-    std::size_t const notices = on_notice_ ? notices_.size() + (dropped_notices_ != 0 ? 1U : 0U) : 0U;
+    std::size_t const notices = on_notice_ ? notices_.size() + (notices_.has_overflowed() ? 1U : 0U) : 0U;
     return events_.size() + calls_.size() + (dropped_messages_ != 0 ? 1U : 0U) + notices;
 }
 

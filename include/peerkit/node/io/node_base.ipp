@@ -11,6 +11,7 @@
 #include <peerkit/io/detail/tasks.hpp>
 #include <peerkit/io/interfaces.hpp>
 #include <peerkit/net/node_base.hpp>
+#include <peerkit/node/io/bounded_queue.hpp>
 #include <peerkit/node/io/coroutine_operation.hpp>
 #include <peerkit/node/io/flush_operation.hpp>
 #include <peerkit/node/io/group_request.hpp>
@@ -18,7 +19,6 @@
 #include <peerkit/node/io/measure_members.hpp>
 #include <peerkit/node/io/memory_keeper.hpp>
 #include <peerkit/node/io/node_runtime.hpp>
-#include <peerkit/node/io/slow_handler_warning.hpp>
 #include <peerkit/node/node_core.hpp>
 #include <peerkit/store/stored_state.hpp>
 #include <peerkit/sys/host.hpp>
@@ -264,9 +264,7 @@ PEERKIT_NODE_DECL void node_base::on_entry(std::string_view prefix, entry_handle
 PEERKIT_NODE_DECL event_handler node_base::queue_events(detail::coroutine_handler<gossip::event> handler) {
     auto options = detail::queue_options(ref(), "the event handler", detail::on_handler_exception::stop_node);
     options.on_overflow = [handler](std::size_t dropped) -> detail::handler_queue::call {
-        gossip::event const lagged{.kind = gossip::event_kind::lagged,
-                                   .count = static_cast<std::uint32_t>(std::min<std::size_t>(dropped, UINT32_MAX))};
-        return [handler, lagged] { return handler(lagged); };
+        return [handler, lagged = detail::lagged_event(dropped)] { return handler(lagged); };
     };
     return detail::queued_handler(std::move(handler), std::move(options));
 }
@@ -285,10 +283,9 @@ node_base::queue_changes(detail::coroutine_handler<std::span<gossip::member_chan
 
 PEERKIT_NODE_DECL discovery::notice_handler node_base::queue_notices(
     detail::coroutine_handler<discovery::notice> handler) {
-    std::string const name = "the notice handler";
-    auto options = detail::queue_options(ref(), name, detail::on_handler_exception::stop_node);
-    options.on_overflow = [handler, name](std::size_t dropped) -> detail::handler_queue::call {
-        return [handler, lagged = detail::slow_handler_warning(name, dropped)] { return handler(lagged); };
+    auto options = detail::queue_options(ref(), "the notice handler", detail::on_handler_exception::stop_node);
+    options.on_overflow = [handler](std::size_t dropped) -> detail::handler_queue::call {
+        return [handler, lagged = detail::lagged_notice(dropped)] { return handler(lagged); };
     };
     return detail::queued_handler(std::move(handler), std::move(options));
 }

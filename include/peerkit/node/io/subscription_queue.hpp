@@ -5,10 +5,10 @@
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/event_queue.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/io/error.hpp>
+#include <peerkit/node/io/bounded_queue.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -30,7 +30,7 @@ namespace net {
 class event_channel {
 public:
     event_channel(asio::any_io_executor const& executor, std::size_t capacity)
-        : executor_{executor}, timer_{executor}, queue_{capacity} {}
+        : executor_{executor}, timer_{executor}, queue_{capacity, detail::lagged_event} {}
 
     void push(gossip::event const& event) {
         std::scoped_lock const lock{mutex_};
@@ -64,7 +64,7 @@ private:
     asio::any_io_executor executor_;
     node_timer timer_;
     mutable std::mutex mutex_; ///< guards the next two
-    gossip::event_queue queue_;
+    detail::bounded_queue<gossip::event> queue_;
     bool closed_ = false;
 };
 

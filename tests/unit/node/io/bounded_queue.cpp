@@ -1,12 +1,13 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of events that wait.
-#include <peerkit/gossip/detail/event_queue.hpp>
+#include <peerkit/node/io/bounded_queue.hpp>
 
 #include <doctest/doctest.h>
 
 using peerkit::gossip::event;
 using peerkit::gossip::event_kind;
-using peerkit::gossip::event_queue;
+using peerkit::net::detail::bounded_queue;
+using peerkit::net::detail::lagged_event;
 
 namespace {
 
@@ -20,7 +21,7 @@ event numbered(std::uint32_t number) {
 } // namespace
 
 TEST_CASE("events come out in the order they went in") {
-    event_queue q{10};
+    bounded_queue<event> q{10, lagged_event};
     CHECK(q.empty());
     CHECK_FALSE(q.pop());
     for (std::uint32_t i = 0; i < 10; ++i) q.push(numbered(i));
@@ -35,7 +36,7 @@ TEST_CASE("events come out in the order they went in") {
 }
 
 TEST_CASE("a full queue drops the oldest and says how many, once, before what is left") {
-    event_queue q{3};
+    bounded_queue<event> q{3, lagged_event};
     for (std::uint32_t i = 0; i < 8; ++i) q.push(numbered(i));
     CHECK(q.size() == 3);
     CHECK(q.pop()->kind == event_kind::lagged);
@@ -48,7 +49,7 @@ TEST_CASE("a full queue drops the oldest and says how many, once, before what is
 }
 
 TEST_CASE("a queue holds one event at least") {
-    event_queue q{0};
+    bounded_queue<event> q{0, lagged_event};
     q.push(numbered(7));
     CHECK(q.pop()->count == 7);
 }
