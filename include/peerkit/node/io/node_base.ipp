@@ -407,10 +407,7 @@ PEERKIT_NODE_DECL result<void> node_base::unban(node_id const& id) {
 }
 
 PEERKIT_NODE_DECL void node_base::compare_with(node_id const& member) {
-    static_cast<void>(runtime_->call_if_running([&](auto& logic, auto now, auto& out) -> result<void> {
-        logic.compare_with(member, now, out);
-        return {};
-    }));
+    (void)runtime_->call_if_running([&](auto& logic, auto now, auto& out) { logic.compare_with(member, now, out); });
 }
 
 PEERKIT_NODE_DECL result<void> node_base::force_leave(node_id const& id) {
