@@ -12,7 +12,7 @@
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/net/message.hpp>
-#include <peerkit/node/io/backpressure_queue.hpp>
+#include <peerkit/node/detail/send_queue.hpp>
 #include <peerkit/node/io/callback_operation.hpp>
 #include <peerkit/node/io/completion.hpp>
 #include <peerkit/node/io/node_context.hpp>
@@ -27,6 +27,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -35,11 +36,14 @@ namespace net::detail {
 
 /// Connects the application's operations to the engine's requests; retransmission and timeouts are the engine's job.
 /// Each request in flight takes one of `tunables::max_requests` slots. Without a free slot, a request either fails or
-/// waits in the `backpressure_queue`. Bulk requests need no slot. Every operation completes exactly once, at the latest
-/// in `stop`.
+/// waits in a `send_queue`, which shares the slots fairly among destinations. A request that times out there fails with
+/// `too_many_requests`, which tells its caller that it was never sent. Bulk requests need no slot. Every operation
+/// completes exactly once, at the latest in `stop`.
 class request_tracker {
 public:
     using operation_ptr = std::shared_ptr<pending_operation>;
+    /// The approximate memory of a queued request besides its payload, charged to `node_config::max_waiting_bytes`.
+    static constexpr std::size_t queue_overhead = 512;
 
     request_tracker(node_context& context, node_logger& logger, bool wait_for_room, std::size_t max_waiting_bytes)
         : context_{context}, logger_{logger}, wait_for_room_{wait_for_room}, queue_{max_waiting_bytes} {}
@@ -53,10 +57,7 @@ public:
     /// Completes the operation of a request that the engine has finished.
     PEERKIT_DECL void finish(gossip::delivery const& outcome, byte_view response);
     /// Fails all operations with `net_error::stopped`.
-    void stop() {
-        responses_.stop();
-        queue_.stop();
-    }
+    PEERKIT_DECL void stop();
 
     /// Runs `work()`, invokes the handlers of the requests that it finished, and sends their follow-ups as one batch.
     template <typename Work>
@@ -79,7 +80,8 @@ public:
     [[nodiscard]] bool has_queued() const noexcept { return !queue_.empty(); }
     /// Returns when the first queued request times out.
     [[nodiscard]] time_point next_deadline() const noexcept { return queue_.next_deadline(); }
-    /// Moves queued requests into free slots. Returns true if it sent any, which may have added actions to the outbox.
+    /// Fails the expired requests, and moves queued ones into free slots. Returns true if it sent any, which may have
+    /// added actions to the outbox.
     [[nodiscard]] PEERKIT_DECL bool send_queued();
 
     /// Returns the operations of all requests that are in flight or queued.
@@ -102,7 +104,16 @@ public:
     }
 
 private:
+    struct queued_request {
+        outgoing_request request;
+        operation_ptr operation;
+        time_point deadline;
+    };
+    using send_queue = peerkit::node::detail::send_queue<queued_request>;
+
     PEERKIT_DECL void send_or_queue(outgoing_request request, operation_ptr operation, time_point now);
+    /// Queues a request, or fails it if the queue is full.
+    PEERKIT_DECL void enqueue(outgoing_request request, operation_ptr operation, time_point now);
     [[nodiscard]] PEERKIT_DECL result<gossip::request_id> send(outgoing_request const& request, time_point now,
                                                                bool is_bulk = false);
     void track(gossip::request_id id, operation_ptr operation) {
@@ -111,8 +122,17 @@ private:
     }
     void cancel(gossip::request_id id) {
         responses_.erase(id);
-        queue_.on_finished(id);
+        release_slot(id);
         context_.call_logic([&](auto& logic, time_point, gossip::outbox& out) { logic.cancel_request(id, out); });
+    }
+    /// Charges a slot to the request's destination. Only requests that may queue are counted.
+    void charge_slot(gossip::request_id id, node_id const& to, operation_ptr const& operation) {
+        queue_.on_begun(charged_.try_emplace(id, to.short_id(), operation->reserved_slots).first->second);
+    }
+    /// Releases the request's slot, if `charge_slot` has counted it.
+    void release_slot(gossip::request_id id) {
+        if (charged_.empty()) return;
+        if (auto const finished = charged_.extract(id)) queue_.on_ended(finished.mapped());
     }
     [[nodiscard]] std::size_t free_slots() const noexcept {
         std::size_t const slots = context_.tunables().max_requests;
@@ -125,7 +145,8 @@ private:
     std::atomic<std::size_t> unstarted_{0}; ///< submitted, but not yet sent or queued
     std::atomic<std::size_t> unstarted_bulk_{0};
     bool wait_for_room_;
-    backpressure_queue queue_;
+    send_queue queue_;
+    std::unordered_map<gossip::request_id, send_queue::destination> charged_;
     std::uint64_t reported_failures_ = 0;
     std::shared_ptr<gate> drain_gate_;
 };

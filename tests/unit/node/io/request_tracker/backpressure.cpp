@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of requests and reliable messages that wait for a free request slot.
-#include <peerkit/node/io/backpressure_queue.hpp>
+#include <peerkit/node/io/request_tracker.hpp>
 
 #include <peerkit/net/key_owners.hpp>
 
@@ -77,7 +77,7 @@ TEST_CASE("a send that gets no slot fails as unhandled") {
     peerkit::duration timeout = 60s;
     SUBCASE("because it times out") { timeout = 20ms; }
     SUBCASE("because the queue is full") {
-        config.max_waiting_bytes = peerkit::net::detail::backpressure_queue::overhead;
+        config.max_waiting_bytes = peerkit::net::detail::request_tracker::queue_overhead;
     }
     SUBCASE("because queueing is off") { config.wait_for_room = false; }
     pair_of_nodes s{std::move(config)};
