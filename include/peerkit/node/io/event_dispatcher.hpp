@@ -37,7 +37,7 @@ public:
     event_dispatcher(node_context& context, node_logger& logger) noexcept : context_{context}, logger_{logger} {}
 
     void set_event_handler(event_handler handler) { event_handler_ = shared_handler(std::move(handler)); }
-    void set_entry_handler(std::string_view prefix, entry_handler handler) { entries_.set(prefix, std::move(handler)); }
+    PEERKIT_DECL void set_entry_handler(std::string_view prefix, entry_handler handler);
     PEERKIT_DECL void set_changes_handler(changes_handler handler, gossip::member_changes::options const& options);
     [[nodiscard]] event_listener add_listener(event_handler handler) { return add(listeners_, std::move(handler)); }
     [[nodiscard]] event_listener add_self_listener(event_handler handler) {
@@ -67,6 +67,10 @@ public:
 
 private:
     using listener_list = std::vector<std::weak_ptr<event_handler const>>;
+    struct entry_watcher {
+        std::string prefix;
+        entry_handler handler;
+    };
 
     [[nodiscard]] PEERKIT_DECL event_listener add(listener_list& listeners, event_handler handler);
     PEERKIT_DECL void call_each(listener_list& listeners, gossip::event const& event);
@@ -77,6 +81,8 @@ private:
     PEERKIT_DECL void call_entry_handlers(gossip::event const& event);
     /// Reports every entry of a member that has departed as erased, or those of one that is back as changed.
     PEERKIT_DECL void report_all_entries(node_id const& owner, bool as_erased);
+    /// Calls the handlers whose prefix matches, in the order in which they were set. Those that are set or removed
+    /// meanwhile count from the next call on.
     PEERKIT_DECL void report_entry(entry_change const& change);
 
     node_context& context_;
@@ -85,7 +91,7 @@ private:
     listener_list listeners_, self_listeners_;
     unsigned dispatch_depth_ = 0; ///< while nonzero, the lists are being iterated and must not shrink
     std::shared_ptr<event_handler const> event_handler_;
-    entry_watch entries_;
+    std::vector<std::shared_ptr<entry_watcher>> entries_;
     std::set<node_id> departed_; ///< the owners whose entries are hidden from `entries_`
     /// The entries that were reported on their owner's return, whose own events may still have been queued then.
     std::map<node_id, std::set<std::pair<std::uint64_t, std::size_t>>> replayed_;

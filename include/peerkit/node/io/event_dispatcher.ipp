@@ -8,6 +8,12 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
+PEERKIT_DECL void event_dispatcher::set_entry_handler(std::string_view prefix, entry_handler handler) {
+    std::erase_if(entries_, [&](auto const& watcher) { return watcher->prefix == prefix; });
+    if (handler)
+        entries_.push_back(std::make_shared<entry_watcher>(entry_watcher{std::string{prefix}, std::move(handler)}));
+}
+
 PEERKIT_DECL void event_dispatcher::set_changes_handler(changes_handler handler,
                                                         gossip::member_changes::options const& options) {
     if (auto const previous = std::exchange(changes_, nullptr)) previous->close();
@@ -119,10 +125,12 @@ PEERKIT_DECL void event_dispatcher::report_all_entries(node_id const& owner, boo
 }
 
 PEERKIT_DECL void event_dispatcher::report_entry(entry_change const& change) {
-    entries_.for_each_handler(change.key, context_.stopping().get(), [&](entry_handler const& handler) {
+    auto const watchers = entries_;
+    for (auto const& watcher : watchers) {
+        if (context_.stopped() || !change.key.starts_with(watcher->prefix)) continue;
         logger_.call_and_log_exception([&] { return "the handler for entry \"" + std::string{change.key} + '"'; },
-                                       [&] { handler(change); });
-    });
+                                       [&] { watcher->handler(change); });
+    }
 }
 
 } // namespace net::detail

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/limits.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -50,6 +51,15 @@ struct opened_memory {
 [[nodiscard]] PEERKIT_DECL result<opened_memory> open_memory(
     store::any_store where, node_id const& self, network_id const& network, store::record_check verify,
     store::detail::discovery_scope scope = store::detail::discovery_scope{});
+
+/// Returns the incarnation to start with: the wall clock in microseconds, but higher than the stored one even if the
+/// clock was set back.
+[[nodiscard]] constexpr std::uint64_t next_incarnation(std::uint64_t stored,
+                                                       std::chrono::system_clock::time_point now) noexcept {
+    auto const micros = std::chrono::duration_cast<std::chrono::microseconds>(now.time_since_epoch()).count();
+    std::uint64_t const clock = micros > 0 ? static_cast<std::uint64_t>(micros) : 1;
+    return std::min<std::uint64_t>(std::max(stored + 1, clock), limits::incarnation - 1);
+}
 
 /// Keeps one store up to date. Call all functions on the node's executor. The store is called on an `io_worker`, one
 /// call at a time, with a copy of the state. If the node stops during a write, the thread finishes the write and then

@@ -15,7 +15,6 @@
 #include <peerkit/node/io/coroutine_operation.hpp>
 #include <peerkit/node/io/flush_operation.hpp>
 #include <peerkit/node/io/group_request.hpp>
-#include <peerkit/node/io/incarnation.hpp>
 #include <peerkit/node/io/measure_members.hpp>
 #include <peerkit/node/io/memory_keeper.hpp>
 #include <peerkit/node/io/node_runtime.hpp>
@@ -173,8 +172,8 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     options.self = std::move(config.self);
     options.tunables = config.tunables;
     options.discovery = config.schedule;
-    options.incarnation = next_incarnation(memory->earlier.incarnation,
-                                           wall_clock_incarnation(detail::executor_clock::of(executor).wall_time()));
+    options.incarnation =
+        next_incarnation(memory->earlier.incarnation, detail::executor_clock::of(executor).wall_time());
     options.most_remembered = std::min(config.remembered_peers, store::max_peers);
     options.remembered = memory->earlier.peers;
     options.has_store = static_cast<bool>(memory->where);

@@ -386,3 +386,16 @@ TEST_CASE("a store in use, and the memory of another network, are refused") {
     held = store::memory_store{};
     CHECK(net::open_memory(store::memory_store{shelf}, self, {}, verify).error() == store_error::not_ours);
 }
+
+TEST_CASE("the next incarnation is above the stored one and not below the clock") {
+    using std::chrono::system_clock;
+    system_clock::time_point const epoch{}, now = epoch + std::chrono::microseconds{1000};
+    CHECK(net::next_incarnation(0, now) == 1000);
+    CHECK(net::next_incarnation(999, now) == 1000);
+    CHECK(net::next_incarnation(1000, now) == 1001);
+    CHECK(net::next_incarnation(5000, now) == 5001);
+    CHECK(net::next_incarnation(0, epoch) == 1);
+    CHECK(net::next_incarnation(limits::incarnation - 1, epoch) == limits::incarnation - 1);
+    CHECK(net::next_incarnation(0, system_clock::now()) > 1'500'000'000'000'000U);
+    CHECK(net::next_incarnation(0, system_clock::now()) < limits::incarnation - 1);
+}
