@@ -33,10 +33,6 @@ struct completer_state {
     completer_state& operator=(completer_state const&) = delete;
     ~completer_state() { caller->finish({fail(caller->is_wanted() ? net_error::stopped : net_error::cancelled)}); }
 
-    [[nodiscard]] std::function<bool()> interest() const {
-        return [operation = caller.get()] { return !operation->finished(); };
-    }
-
     std::shared_ptr<pending_operation> caller;
 };
 
@@ -52,22 +48,15 @@ public:
         : state_{std::make_shared<detail::completer_state>(std::move(caller))} {}
 
     /// Posts the completion handler, which never runs inside this call. Later calls do nothing.
-    void operator()(result<T> outcome) const { state_->caller->finish(to_completion(std::move(outcome))); }
+    void operator()(result<T> outcome) const { state_->caller->finish(detail::to_completion(std::move(outcome))); }
     /// Returns a predicate that turns false once the operation has completed or been cancelled. It is valid only while
     /// a copy of this object exists.
-    [[nodiscard]] std::function<bool()> interest() const { return state_->interest(); }
+    [[nodiscard]] std::function<bool()> interest() const {
+        return [operation = state_->caller.get()] { return !operation->finished(); };
+    }
 
 private:
     friend class detail::data_link;
-
-    [[nodiscard]] static completion to_completion(result<T> outcome) {
-        completion erased;
-        if (!outcome)
-            erased.answer = fail(outcome.error());
-        else if constexpr (!std::is_void_v<T>)
-            erased.value = std::make_shared<T>(std::move(*outcome));
-        return erased;
-    }
 
     std::shared_ptr<detail::completer_state> state_;
 };
@@ -75,7 +64,7 @@ private:
 /// Calls `begin(completer<T>)` on `executor`, and completes a token with the signature `void(result<T>)` when the
 /// completer is called. May be called on any thread. It needs no coroutine, so it is cheaper than `async_run`.
 ///
-/// A lazy token defers the start, so `begin` must own everything it uses. `T` cannot be `std::vector<std::byte>`.
+/// A lazy token defers the start, so `begin` must own everything it uses.
 ///
 /// `supported` lists the cancellation types to honour. Pass `terminal` if the operation may leave side effects.
 /// @par Example
@@ -86,7 +75,6 @@ private:
 template <typename T, typename Begin, typename Token>
 auto async_call(asio::any_io_executor const& executor, Begin begin, Token&& token,
                 asio::cancellation_type supported = asio::cancellation_type::all) {
-    static_assert(!std::same_as<T, std::vector<std::byte>>);
     auto start = [executor, begin = std::move(begin)](std::shared_ptr<pending_operation> caller) mutable {
         detail::dispatch_task(executor, [begin = std::move(begin), caller = std::move(caller)]() mutable {
             if (!caller->finished()) begin(completer<T>{std::move(caller)});

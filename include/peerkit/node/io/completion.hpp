@@ -22,7 +22,6 @@
 #include <atomic>
 #include <concepts>
 #include <cstddef>
-#include <exception>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -36,7 +35,6 @@ namespace net {
 /// The type-erased outcome of an operation.
 struct completion {
     result<std::vector<std::byte>> answer{}; ///< the error or the response; empty after a success without one
-    std::exception_ptr thrown{};             ///< by an application handler that ran during the operation
     std::shared_ptr<void> value{};           ///< the value of a `result<T>` for any other `T`
 };
 
@@ -92,13 +90,23 @@ struct cancel_operation {
 /// Compares executors, but ignores whether they track outstanding work, as those of composed operations do.
 [[nodiscard]] PEERKIT_DECL bool is_same_executor(asio::any_io_executor const& left, asio::any_io_executor const& right);
 
+/// The inverse of `outcome_of`.
+template <typename T>
+[[nodiscard]] completion to_completion(result<T> outcome) {
+    if (!outcome) return {fail(outcome.error())};
+    if constexpr (std::is_void_v<T>)
+        return {};
+    else if constexpr (std::same_as<T, std::vector<std::byte>>)
+        return {std::move(outcome)};
+    else
+        return {.value = std::make_shared<T>(std::move(*outcome))};
+}
+
 /// Converts a `completion` to the argument of a handler with the signature `void(Outcome)`.
 template <typename Outcome>
 [[nodiscard]] Outcome outcome_of(completion&& outcome) {
     if constexpr (std::same_as<Outcome, completion>)
         return std::move(outcome);
-    else if constexpr (std::same_as<Outcome, std::exception_ptr>)
-        return std::move(outcome.thrown);
     else if constexpr (std::derived_from<Outcome, result<void>>)
         return Outcome{outcome.answer ? result<void>{} : fail(outcome.answer.error())};
     else if constexpr (std::same_as<Outcome, result<std::vector<std::byte>>>)
@@ -235,8 +243,8 @@ concept CoroutineToken = CallbackToken<Token, Outcome> && ReturnsAwaitable<Token
 
 } // namespace detail
 
-/// Initiates an operation with the completion signature `void(Outcome)`, where `Outcome` is `std::exception_ptr` or a
-/// `result`. Returns whatever the token dictates, such as an `asio::awaitable`.
+/// Initiates an operation with the completion signature `void(Outcome)`, where `Outcome` is a `result`. Returns
+/// whatever the token dictates, such as an `asio::awaitable`.
 ///
 /// The operation starts with a call to `begin(std::shared_ptr<pending_operation>)`, which a lazy token defers. `begin`
 /// must therefore own everything it uses. It must not throw, and may run on any thread. The handler is never invoked

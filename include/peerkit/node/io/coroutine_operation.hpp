@@ -30,14 +30,7 @@ namespace net::detail {
 template <typename T>
 asio::awaitable<void> finish_with(asio::awaitable<result<T>> work, std::shared_ptr<pending_operation> operation) {
     result<T> outcome = co_await std::move(work);
-    if (!outcome)
-        operation->finish({fail(outcome.error())});
-    else if constexpr (std::is_void_v<T>)
-        operation->finish({});
-    else if constexpr (std::same_as<T, std::vector<std::byte>>)
-        operation->finish({std::move(outcome)});
-    else
-        operation->finish({.value = std::make_shared<T>(std::move(*outcome))});
+    operation->finish(to_completion(std::move(outcome)));
 }
 
 /// Spawns `work` on the node's executor, and cancels it if the operation is cancelled. Its exceptions propagate out of

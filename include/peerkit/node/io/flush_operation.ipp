@@ -46,8 +46,7 @@ PEERKIT_DECL asio::awaitable<void> flush_operation::leave(std::shared_ptr<node_r
         operation->finish({fail(net_error::stopped)});
         throw;
     }
-    result<void> const outcome = runtime->leave_outcome();
-    operation->finish(outcome ? completion{} : completion{fail(outcome.error())});
+    operation->finish(to_completion(runtime->leave_outcome()));
 }
 
 PEERKIT_DECL asio::awaitable<void> flush_operation::finish_handlers(std::shared_ptr<node_runtime> runtime) {

@@ -32,7 +32,6 @@ public:
         if (handler_ != nullptr) static_cast<void>(take());
     }
 
-    [[nodiscard]] Handler const& get() const noexcept { return *handler_; }
     [[nodiscard]] Handler take() {
         Handler handler = std::move(*handler_); // it may own the memory
         std::destroy_at(handler_);
@@ -53,7 +52,6 @@ class stored_handler<Handler, std::allocator<void>> {
 public:
     explicit stored_handler(Handler handler) : handler_{std::move(handler)} {}
 
-    [[nodiscard]] Handler const& get() const noexcept { return handler_; }
     [[nodiscard]] Handler take() { return std::move(handler_); }
 
 private:

@@ -94,9 +94,9 @@ TEST_CASE("a completion handler runs on its associated executor, and keeps it ru
     std::thread::id where;
     std::shared_ptr<pending_operation> held;
     auto const start = [&](auto const& executor) {
-        start_operation<std::exception_ptr>(
+        start_operation<result<void>>(
             loop.get_executor(), [&](auto caller) { held = std::move(caller); },
-            asio::bind_executor(executor, [&](std::exception_ptr) { where = std::this_thread::get_id(); }));
+            asio::bind_executor(executor, [&](result<void>) { where = std::this_thread::get_id(); }));
     };
     SUBCASE("a concrete executor") { start(other.get_executor()); }
     SUBCASE("a polymorphic executor, whose handler is type-erased") {
