@@ -52,10 +52,8 @@ enum class handled : std::uint8_t {
 /// Describes how ownership has shifted after a membership change.
 class moved_keys {
 public:
-    /// Compares the owners before a change with those after it.
-    moved_keys(rendezvous before, rendezvous now) : before_{std::move(before)}, now_{std::move(now)} {}
-    /// As above, where some members have `returned`.
-    moved_keys(rendezvous before, rendezvous now, std::vector<node_id> returned)
+    /// Compares the owners before a change with those after it, where some members may have `returned`.
+    moved_keys(rendezvous before, rendezvous now, std::vector<node_id> returned = {})
         : before_{std::move(before)}, now_{std::move(now)}, returned_{std::move(returned)} {}
 
     /// Returns the members that are now among a key's first `count` owners but may lack its data, because they are new

@@ -38,20 +38,6 @@ enum class drop_reason : std::uint8_t {
 /// Number of values.
 inline constexpr std::size_t drop_reason_count = static_cast<std::size_t>(drop_reason::evicted) + 1;
 
-/// Returns the reason in words, such as "is an address of this node".
-[[nodiscard]] constexpr std::string_view to_string(drop_reason why) noexcept {
-    switch (why) {
-    case drop_reason::own_id: return "has the identity of this node";
-    case drop_reason::own_address: return "is an address of this node";
-    case drop_reason::unusable: return "cannot be dialled";
-    case drop_reason::not_remote: return "is a loopback or link-local address from a remote source";
-    case drop_reason::ruled_out: return "is blocked by the dial rule";
-    case drop_reason::no_room: return "too many candidates";
-    case drop_reason::evicted: return "was evicted by another candidate";
-    }
-    return "unknown";
-}
-
 /// A function of the host that decides where a node may send packets. It returns true if the node may contact `there`,
 /// which it knows from the source `from`. An empty function allows all addresses.
 ///
@@ -79,7 +65,7 @@ using dial_rule = std::function<bool(ip_endpoint const& there, discovery::proven
 /// node::candidate_gate gate{discovery::own_identity{}};
 /// gate.advertised(id, about);
 /// for (ip_endpoint const& where : found.addresses) {
-///     if (auto const why = gate.why_not(found, where)) log(where.to_string(), to_string(*why));
+///     if (!gate.why_not(found, where)) log(where.to_string());
 /// }
 /// @endcode
 class candidate_gate {
@@ -92,10 +78,6 @@ public:
 
     /// Sets the identity and the description of this node. Call it again after each change.
     PEERKIT_DECL void advertised(node_id const& id, description const& self);
-
-    /// Treats `there` as an address of this node until the addresses of the node or its machine change. A node does not
-    /// do this by itself, because a floating address or a load balancer can lead to another node next time.
-    PEERKIT_DECL void found_itself(ip_endpoint const& there);
 
     /// Replaces the addresses of this machine.
     PEERKIT_DECL void moved(std::vector<ip_address> own);
@@ -116,7 +98,6 @@ private:
     discovery::own_identity own_;
     dial_rule rule_;
     discovery::bounded_list<ip_endpoint, limits::addresses> places_;
-    discovery::bounded_list<ip_endpoint, limits::addresses> found_; ///< by a connection to itself
     bool loopback_ = false;
     bool link_local_ = false;
 };

@@ -95,8 +95,6 @@ public:
 
     /// Returns when the next run is due; `never` during a run.
     [[nodiscard]] time_point next() const noexcept { return running_ ? never : next_; }
-    /// Returns true during a run.
-    [[nodiscard]] bool running() const noexcept { return running_; }
     /// Makes the next run due now.
     void hurry(time_point now) noexcept { next_ = std::min(next_, now); }
     /// Makes a run due soon, because something that a strategy watches has changed: `hint_gap` after the last run began

@@ -242,10 +242,6 @@ public:
     [[nodiscard]] start_step starting() const noexcept { return joiner_.startup().step(); }
     /// Returns true once the node has emitted the `listen` action.
     [[nodiscard]] bool listening() const noexcept { return joiner_.startup().listening(); }
-    /// Returns this node's recorder, or null.
-    [[nodiscard]] gossip::flight_recorder* recorder() const noexcept { return recorder_; }
-    /// Returns this object.
-    [[nodiscard]] node_core const& state() const noexcept { return *this; }
     /// Returns the gossip engine, for reading its state. To change anything, prefer the node's function of the same
     /// name: calls to the engine bypass discovery and the recorder.
     /// @{

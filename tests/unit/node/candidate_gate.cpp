@@ -139,30 +139,3 @@ TEST_CASE("the host's rule has the last word, and knows where an address comes f
     // It cannot allow what makes no sense.
     CHECK(gate.why_not(from(provenance::host), at("100.64.0.1:9000")) == drop_reason::own_address);
 }
-
-TEST_CASE("every reason has words of its own") {
-    std::vector<std::string> seen;
-    for (std::size_t i = 0; i < node::drop_reason_count; ++i) {
-        seen.emplace_back(to_string(static_cast<drop_reason>(i)));
-        CHECK(seen.back() != "unknown");
-        for (std::size_t k = 0; k < i; ++k) CHECK(seen[k] != seen[i]);
-    }
-    CHECK(to_string(static_cast<drop_reason>(99)) == "unknown");
-}
-
-TEST_CASE("an address at which a node has reached itself may be another node's once this one has moved") {
-    candidate_gate gate = gate_of({"192.0.2.1"});
-    description self;
-    self.addresses = {{ip_address::v4(192, 0, 2, 1)}};
-    ip_endpoint const seed = at("198.51.100.1:7946");
-    gate.found_itself(seed);
-    gate.advertised({}, self);
-    gate.moved({});
-    REQUIRE(gate.is_own(seed));
-    SUBCASE("it announces another address") {
-        self.addresses = {{ip_address::v4(192, 0, 2, 2)}};
-        gate.advertised({}, self);
-    }
-    SUBCASE("its machine has another address") { gate.moved({ip_address::v4(192, 0, 2, 2)}); }
-    CHECK_FALSE(gate.is_own(seed));
-}

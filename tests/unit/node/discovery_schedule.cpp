@@ -33,13 +33,12 @@ TEST_CASE("the first run is due at once, and one run goes at a time") {
     time_point const now{5s};
     CHECK(clock.next() <= now);
     CHECK(clock.begin(now));
-    CHECK(clock.running());
     CHECK(clock.next() == never);
     CHECK_FALSE(clock.begin(now + 1h));
     clock.hurry(now);
     CHECK(clock.next() == never);
     clock.ended(true, false, std::nullopt, now, rng);
-    CHECK_FALSE(clock.running());
+    CHECK(clock.next() != never);
     CHECK_FALSE(clock.begin(now));
 }
 

@@ -8,6 +8,7 @@
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/node/candidate_gate.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 #include <vector>
@@ -43,10 +44,7 @@ public:
 
 private:
     [[nodiscard]] bool was_allowed(ip_endpoint const& endpoint) const noexcept {
-        for (ip_endpoint const& allowed : allowed_) {
-            if (allowed == endpoint) return true;
-        }
-        return false;
+        return std::find(allowed_.begin(), allowed_.end(), endpoint) != allowed_.end();
     }
 
     dial_rule rule_;

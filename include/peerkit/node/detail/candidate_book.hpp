@@ -132,9 +132,6 @@ public:
     PEERKIT_DECL void called(known_candidate& entry, ip_endpoint const& where, time_point now) noexcept;
     /// Notes that the member `by` answered from `where`. Returns its candidate; null if none was contacted there.
     PEERKIT_DECL known_candidate* answered(ip_endpoint const& where, short_id by, time_point now) noexcept;
-    /// Notes the same for a candidate that is known.
-    PEERKIT_DECL void mark_answered(known_candidate& entry, ip_endpoint const& where, short_id by,
-                                    time_point now) noexcept;
     /// Notes that an attempt at `where` failed.
     PEERKIT_DECL void refused(ip_endpoint const& where, error why, time_point now) noexcept;
     /// Gives a name that reverse DNS found to all candidates at this address that have none. Calls
@@ -215,7 +212,7 @@ private:
                                 bool kept, time_point now);
     /// Drops the least trusted address if it is less so than this. False if it is not.
     PEERKIT_DECL bool drop_place(known_candidate& entry, trust than);
-    /// Name, labels and presence: those of the most trusted source, the latest among equals.
+    /// Name and presence: those of the most trusted source, the latest among equals.
     /// True if the source reports that it is online again: it is then contacted at once.
     PEERKIT_DECL bool describe(known_candidate& entry, discovery::candidate const& c, trust standing, bool kept);
     /// Merges other candidates that turn out to be the same one: they share an address, and their identities do not

@@ -120,22 +120,18 @@ PEERKIT_DECL void candidate_book::called(known_candidate& entry, ip_endpoint con
 
 PEERKIT_DECL known_candidate* candidate_book::answered(ip_endpoint const& where, short_id by, time_point now) noexcept {
     known_candidate* const entry = find_called(where);
-    if (entry != nullptr) mark_answered(*entry, where, by, now);
-    return entry;
-}
-
-PEERKIT_DECL void candidate_book::mark_answered(known_candidate& entry, ip_endpoint const& where, short_id by,
-                                                time_point now) noexcept {
-    entry.last = {call_result::answered, now, where, by, std::nullopt};
-    entry.unanswered = 0;
-    entry.tried = 0;
-    entry.member = by;
-    for (std::size_t i = 0; i < entry.places.size(); ++i) {
-        if (entry.places[i].where != where) continue;
-        entry.proven_place = static_cast<std::uint8_t>(i);
-        entry.places[i].last = call_result::answered;
-        entry.places[i].why.reset();
+    if (entry == nullptr) return nullptr;
+    entry->last = {call_result::answered, now, where, by, std::nullopt};
+    entry->unanswered = 0;
+    entry->tried = 0;
+    entry->member = by;
+    for (std::size_t i = 0; i < entry->places.size(); ++i) {
+        if (entry->places[i].where != where) continue;
+        entry->proven_place = static_cast<std::uint8_t>(i);
+        entry->places[i].last = call_result::answered;
+        entry->places[i].why.reset();
     }
+    return entry;
 }
 
 PEERKIT_DECL void candidate_book::refused(ip_endpoint const& where, error why, time_point now) noexcept {
@@ -276,12 +272,6 @@ PEERKIT_DECL bool candidate_book::describe(known_candidate& entry, discovery::ca
         if (back) entry.unanswered = 0;
         entry.state = c.state;
     }
-    if (first && entry.labels != c.labels) entry.labels.clear();
-    for (label const& l : c.labels) {
-        if (entry.labels.size() == limits::labels) break;
-        if (l.key.size() > limits::label_key || l.value.size() > limits::label_value) continue;
-        if (std::find(entry.labels.begin(), entry.labels.end(), l) == entry.labels.end()) entry.labels.push_back(l);
-    }
     return back;
 }
 
@@ -366,7 +356,6 @@ PEERKIT_DECL bool candidate_book::retire(known_candidate& entry, time_point now)
     if (!named.empty()) return true;
     entry.strategy = {};
     entry.state = discovery::presence::unknown;
-    entry.labels.clear();
     return false;
 }
 

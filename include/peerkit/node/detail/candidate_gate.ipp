@@ -16,7 +16,7 @@ PEERKIT_DECL candidate_gate::candidate_gate(discovery::own_identity own, dial_ru
 PEERKIT_DECL void candidate_gate::advertised(node_id const& id, description const& self) {
     if (!own_.id) own_.id = id;
     if (own_.port == 0) own_.port = self.gossip_port;
-    auto const places_before = std::exchange(places_, {});
+    places_.clear();
     loopback_ = !self.addresses.empty();
     link_local_ = false;
     for (typed_address const& a : self.addresses) {
@@ -24,22 +24,12 @@ PEERKIT_DECL void candidate_gate::advertised(node_id const& id, description cons
         loopback_ = loopback_ && a.address.is_loopback();
         link_local_ = link_local_ || a.address.is_link_local();
     }
-    if (places_ != places_before) found_.clear();
 }
 
-PEERKIT_DECL void candidate_gate::found_itself(ip_endpoint const& there) {
-    if (is_own(there)) return;
-    if (found_.size() == limits::addresses) found_.clear();
-    static_cast<void>(found_.push_back(there));
-}
-
-PEERKIT_DECL void candidate_gate::moved(std::vector<ip_address> own) {
-    if (own != own_.addresses) found_.clear();
-    own_.addresses = std::move(own);
-}
+PEERKIT_DECL void candidate_gate::moved(std::vector<ip_address> own) { own_.addresses = std::move(own); }
 
 PEERKIT_DECL bool candidate_gate::is_own(ip_endpoint const& there) const noexcept {
-    return places_.contains(there) || found_.contains(there) || own_.is_me(there);
+    return places_.contains(there) || own_.is_me(there);
 }
 
 PEERKIT_DECL std::optional<drop_reason> candidate_gate::why_not(discovery::candidate const& c,

@@ -27,22 +27,7 @@ enum class whereabouts : std::uint8_t {
     configured, ///< the user configured the address
     found,      ///< a discovery strategy or a member reports the address now
     remembered, ///< the address is stored from an earlier run
-    service,    ///< a guess: the port of a service that the node announced in an earlier run
-    neighbour,  ///< a guess: a port next to one of its known ports
 };
-
-/// Returns the reason in words, such as "answered there last".
-[[nodiscard]] constexpr std::string_view to_string(whereabouts why) noexcept {
-    switch (why) {
-    case whereabouts::proven: return "answered there last";
-    case whereabouts::configured: return "configured";
-    case whereabouts::found: return "found";
-    case whereabouts::remembered: return "remembered";
-    case whereabouts::service: return "port of a service";
-    case whereabouts::neighbour: return "neighbouring port";
-    }
-    return "unknown";
-}
 
 /// Chooses the address at which to try a candidate next. A round tries all its addresses, in the order of
 /// `whereabouts`. With `discovery_schedule::search_ports`, each round after two without an answer also tries one
@@ -52,7 +37,7 @@ enum class whereabouts : std::uint8_t {
 /// @par Example
 /// @code
 /// if (auto const place = node::fallback_order::next_place(candidate)) {
-///     log(candidate.places[*place].where.to_string(), to_string(node::fallback_order::of(candidate, *place)));
+///     log(candidate.places[*place].where.to_string());
 /// }
 /// @endcode
 class fallback_order {

@@ -34,8 +34,7 @@ PEERKIT_DECL result<void> joiner::start(context const& node) {
     on_announced(node.engine);
     // Restore revocations first, so that a revoked identity cannot rejoin after a restart.
     for (remembered_peer const& peer : saved_peers_.peers()) {
-        auto const record = wire::record_view::parse(peer.record);
-        if (record && record->revoked()) (void)node.engine.introduce(peer.record, node.now, node.out);
+        if (peer.is_revoked()) (void)node.engine.introduce(peer.record, node.now, node.out);
     }
     discovery_.hurry(node.now);
     startup_.begin(node.now, has_store_);

@@ -82,7 +82,6 @@ struct known_candidate {
     node_id id;                        ///< zero if it is not known
     std::string name;                  ///< from a source or from reverse DNS; may be empty, see `display_name`
     std::vector<known_place> places;   ///< at least one, at most `limits::addresses`
-    std::vector<label> labels;         ///< from the discovery strategies; not authenticated
     provenance_set sources;            ///< of all its addresses
     trust standing = trust::stranger;  ///< trust in its most trusted source
     trust name_from = trust::stranger; ///< trust in the source of its name

@@ -130,11 +130,7 @@ template <Announcing Logic>
     if (!of.running() || of.engine().leaving()) return fail(discovery_error::unavailable, 0, "announcement");
     if (!text.empty() && !is_registry_text(text)) return fail(discovery_error::bad_option, 0, "registry");
     description changed = of.engine().self();
-    std::string_view before;
-    for (label const& l : changed.labels) {
-        if (l.key == registry_label) before = l.value;
-    }
-    if (before == text) return {};
+    if (changed.label_value(registry_label).value_or("") == text) return {};
     auto const edited = text.empty() ? erase_label(changed, registry_label) : set_label(changed, registry_label, text);
     if (!edited) return edited;
     return of.update(std::move(changed), now, out);

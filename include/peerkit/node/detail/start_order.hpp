@@ -25,20 +25,6 @@ enum class start_step : std::uint8_t {
     done,        ///< the start is complete
 };
 
-/// Returns the name of the enumerator.
-[[nodiscard]] constexpr std::string_view to_string(start_step step) noexcept {
-    switch (step) {
-    case start_step::idle: return "idle";
-    case start_step::discovering: return "discovering";
-    case start_step::recalling: return "recalling";
-    case start_step::keeping: return "keeping";
-    case start_step::listening: return "listening";
-    case start_step::announcing: return "announcing";
-    case start_step::done: return "done";
-    }
-    return "unknown";
-}
-
 /// Leads a node through its start: it runs discovery, adds peers of its last run, stores its new incarnation, begins to
 /// listen, and then contacts all nodes that it knows. So it can answer the others when they learn of it. A `node_logic`
 /// has one of these inside; `node_core::starting` returns the present step.
@@ -51,7 +37,7 @@ enum class start_step : std::uint8_t {
 /// node::start_order order;
 /// order.begin(now, false); // without a store
 /// order.discovered();
-/// while (auto const step = order.next(now)) log(to_string(*step)); // "recalling", "listening", "announcing"
+/// while (auto const step = order.next(now)) log(*step == node::start_step::listening); // false, true, false
 /// order.announced();
 /// @endcode
 class start_order {

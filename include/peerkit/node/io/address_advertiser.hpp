@@ -64,8 +64,6 @@ public:
         return (needs_refresh_for(peer) || (peer.is_link_local() && next_link_local(peer))) && refresh(peer);
     }
 
-    /// Returns whether the last scan found only loopback addresses.
-    [[nodiscard]] bool advertises_loopback() const noexcept { return advertises_loopback_; }
     [[nodiscard]] std::shared_ptr<peer_routes> const& routes() const noexcept { return options_.routes; }
     [[nodiscard]] std::vector<typed_address> const& advertised() const noexcept { return options_.advertised; }
 

@@ -88,11 +88,8 @@ public:
 
 private:
     [[nodiscard]] std::string describe(node_id const& id) const {
-        std::string text = id.to_string();
-        runtime_->logic().for_each_member([&](gossip::member_view const& member) {
-            if (member.id() == id) text.insert(0, std::string{member.record().name()} + " ");
-        });
-        return text;
+        auto const member = runtime_->logic().find(id);
+        return member ? std::string{member->record().name()} + " " + id.to_string() : id.to_string();
     }
     /// Returns whether an absent member may come back. It will not if it was revoked or forced out, or if another
     /// identity has taken over its address.

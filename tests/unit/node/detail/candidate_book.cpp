@@ -117,11 +117,10 @@ TEST_CASE("an empty book knows nobody") {
     CHECK(b.book.check_invariants() == 0);
 }
 
-TEST_CASE("what is found is kept with its name, labels, presence and strategy") {
+TEST_CASE("what is found is kept with its name, presence and strategy") {
     books b;
     candidate c = made(provenance::dns, {1, 2}, 5);
     c.name = c.name.cut("db1");
-    c.labels = {{"zone", "a"}};
     c.state = presence::online;
     c.strategy = c.strategy.cut("dns_pattern");
     auto const taken = b.answer({c});
@@ -131,7 +130,6 @@ TEST_CASE("what is found is kept with its name, labels, presence and strategy") 
     CHECK(&entry == b.book.find(place(2)));
     CHECK(&entry == b.book.find(person(5)));
     CHECK(entry.name == "db1");
-    CHECK(entry.labels == std::vector<label>{{"zone", "a"}});
     CHECK(entry.state == presence::online);
     CHECK(entry.strategy.view() == "dns_pattern");
     CHECK(entry.sources == node::provenance_set{provenance::dns});
@@ -325,24 +323,6 @@ TEST_CASE("a candidate has eight addresses at most, and the trusted ones get in"
     CHECK(b.addresses(8).size() == 8);
     CHECK(b.has(10));
     CHECK(&b.at(10) == &b.at(8));
-}
-
-TEST_CASE("labels are those of the latest answer, no more and no longer than a node may have") {
-    books b;
-    candidate c = made(provenance::dns, {1}), other = made(provenance::registry, {1});
-    c.labels = {{"a", "1"}};
-    other.labels = {{"a", "1"}, {"b", "2"}};
-    b.answer({c, other});
-    CHECK(b.at(1).labels == std::vector<label>{{"a", "1"}, {"b", "2"}});
-    b.answer({c});
-    CHECK(b.at(1).labels == std::vector<label>{{"a", "1"}});
-    c.labels.clear();
-    c.labels.push_back({std::string(limits::label_key + 1, 'k'), "v"});
-    c.labels.push_back({"k", std::string(limits::label_value + 1, 'v')});
-    for (int i = 0; i < 1000; ++i) c.labels.push_back({"k" + std::to_string(i), "v"});
-    b.answer({c});
-    CHECK(b.at(1).labels.size() == limits::labels);
-    CHECK(b.at(1).labels.front().key == "k0");
 }
 
 TEST_CASE("somebody who is back online is called soon, once for each time it comes back") {
@@ -662,7 +642,6 @@ TEST_CASE("the same answer again, and members announcing themselves again, alloc
     for (unsigned i = 1; i <= 20; ++i) {
         found.push_back(made(provenance::tailscale, {i, 100 + i}));
         found.back().name = found.back().name.cut("a name that is too long to be stored in place " + std::to_string(i));
-        found.back().labels = {{"tag", "a value that is too long to be stored in place"}};
     }
     std::vector<ip_endpoint> const where{place(200), place(201)};
     auto const again = [&] {
@@ -799,7 +778,6 @@ TEST_CASE("a book that runs out of memory at any moment holds together and can g
     candidate a = made(provenance::static_list, {1, 2}), same = made(provenance::dns, {2, 3}, 1),
               more = made(provenance::mdns, {4}, 2);
     a.name = a.name.cut("a name that does not fit into the string itself");
-    same.labels = {{"a key that does not fit into the string", "and a value that does not, either"}};
     std::vector<candidate> const found{a, made(provenance::dns, {3, 5}), more, same};
     std::vector<ip_endpoint> const moved{place(6), place(2)};
     auto const use = [&](books& b) {

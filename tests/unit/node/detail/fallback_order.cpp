@@ -5,7 +5,6 @@
 #include <doctest/doctest.h>
 
 #include <initializer_list>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -119,13 +118,4 @@ TEST_CASE("the services of an announcement are its api port and the ports of its
     for (std::uint16_t const port : std::initializer_list<std::uint16_t>{8080, 5432, 1, 2})
         CHECK(expected.push_back({p.where.address, port}));
     CHECK(found == expected);
-}
-
-TEST_CASE("every reason to look somewhere has words of its own") {
-    std::set<std::string> words;
-    for (unsigned i = 0; i <= static_cast<unsigned>(whereabouts::neighbour); ++i) {
-        words.insert(std::string{to_string(static_cast<whereabouts>(i))});
-    }
-    CHECK(words.size() == 6);
-    CHECK(words.count("unknown") == 0);
 }

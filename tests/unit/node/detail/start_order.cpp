@@ -99,13 +99,3 @@ TEST_CASE("announcing ends only once it has begun") {
     order.announced();
     CHECK(order.step() == start_step::discovering);
 }
-
-TEST_CASE("every step of the start has a word of its own") {
-    CHECK(to_string(start_step::idle) == "idle");
-    CHECK(to_string(start_step::discovering) == "discovering");
-    CHECK(to_string(start_step::recalling) == "recalling");
-    CHECK(to_string(start_step::keeping) == "keeping");
-    CHECK(to_string(start_step::listening) == "listening");
-    CHECK(to_string(start_step::announcing) == "announcing");
-    CHECK(to_string(start_step::done) == "done");
-}

@@ -55,9 +55,9 @@ TEST_CASE("a node keeps its old address while its machine has only loopback") {
 
 TEST_CASE("a node that started with loopback advertises the first real address") {
     advertising_node s{loopback};
-    REQUIRE(s.addresses.advertises_loopback());
+    REQUIRE(s.addresses.needs_refresh_for(peerkit::ip_address::v4(192, 0, 2, 9)));
     s.addresses.on_interfaces(machine_with(at_home));
-    CHECK_FALSE(s.addresses.advertises_loopback());
+    CHECK_FALSE(s.addresses.needs_refresh_for(peerkit::ip_address::v4(192, 0, 2, 9)));
     CHECK(s.announced() == at_home);
 }
 

@@ -56,11 +56,9 @@ std::vector<std::byte> run_one_minute(logic& n) {
 
 TEST_CASE("a node with a recorder sends the same bytes as one without") {
     logic other = make_node(nullptr);
-    CHECK(other.recorder() == nullptr);
     auto const expected = run_one_minute(other);
     gossip::flight_recorder recorder{std::size_t{1} << 20U};
     logic recorded = make_node(&recorder);
-    CHECK(recorded.recorder() == &recorder);
     CHECK(run_one_minute(recorded) == expected);
     CHECK(recorder.complete());
     CHECK(recorder.inputs() > 10);
