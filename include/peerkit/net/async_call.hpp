@@ -10,15 +10,10 @@
 #include <peerkit/node/io/completion.hpp>
 
 #include <asio/any_io_executor.hpp>
-#include <asio/dispatch.hpp>
 
-#include <concepts>
-#include <cstddef>
 #include <functional>
 #include <memory>
-#include <type_traits>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

@@ -15,11 +15,9 @@
 #include <asio/error.hpp>
 #include <asio/use_awaitable.hpp>
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
-#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

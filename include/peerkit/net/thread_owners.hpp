@@ -12,10 +12,8 @@
 #include <peerkit/gossip/member_query.hpp>
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/node_thread.hpp>
-#include <peerkit/net/subscription.hpp>
 
 #include <cstddef>
-#include <memory>
 #include <optional>
 #include <string_view>
 #include <utility>

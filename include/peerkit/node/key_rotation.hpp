@@ -9,7 +9,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/wire/detail/key_message.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>

@@ -178,11 +178,6 @@ public:
     void for_each_entry(node_id const& owner, F&& f) const {
         engine().for_each_entry(owner, static_cast<F&&>(f));
     }
-    /// Calls `f(gossip::member_view const&, wire::entry_view)` for every member's entries under the key prefix.
-    template <typename F>
-    void for_each_entry_with(std::string_view prefix, F&& f) const {
-        engine().for_each_entry_with(prefix, static_cast<F&&>(f));
-    }
     /// Returns the total number of entries across all members, including tombstones.
     [[nodiscard]] std::size_t entry_count() const noexcept { return engine().entry_count(); }
     /// Returns the memory used by those entries, in bytes.

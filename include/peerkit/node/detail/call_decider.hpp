@@ -74,10 +74,9 @@ public:
     }
     /// The same for a node in company: calls a few of them. A candidate that is a member may have addresses at which
     /// another node is by now; `call_unclaimed(known_candidate&)` calls those, and returns whether there were any.
-    template <typename StandingOf, typename Call, typename CallUnclaimed = bool (*)(known_candidate&)>
-    void call_some(
-        candidate_book& book, time_point now, seeded_rng& rng, StandingOf&& standing_of, Call&& call,
-        CallUnclaimed call_unclaimed = [](known_candidate&) { return false; }) {
+    template <typename StandingOf, typename Call, typename CallUnclaimed>
+    void call_some(candidate_book& book, time_point now, seeded_rng& rng, StandingOf&& standing_of, Call&& call,
+                   CallUnclaimed call_unclaimed) {
         not_before_ = now + jitter(rng, numbers_.contact_period, 20);
         collect(book, true, now, rng);
         auto middle = due_.begin();

@@ -15,8 +15,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string_view>
-#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace node {

@@ -9,7 +9,6 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace node {

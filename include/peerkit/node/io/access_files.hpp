@@ -8,11 +8,9 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/gossip/access_lists.hpp>
-#include <peerkit/gossip/error.hpp>
 #include <peerkit/node/io/node_id_file.hpp>
 #include <peerkit/node/trouble.hpp>
 
-#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>

@@ -8,7 +8,6 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/member_changes.hpp>
 #include <peerkit/io/cancellation.hpp>
-#include <peerkit/io/detail/convert.hpp>
 #include <peerkit/io/detail/system.hpp>
 
 #include <asio/any_io_executor.hpp>

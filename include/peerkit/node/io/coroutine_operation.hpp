@@ -11,18 +11,11 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-#include <asio/bind_cancellation_slot.hpp>
 #include <asio/cancellation_signal.hpp>
-#include <asio/co_spawn.hpp>
-#include <asio/post.hpp>
 
-#include <concepts>
-#include <cstddef>
 #include <exception>
 #include <memory>
-#include <type_traits>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {

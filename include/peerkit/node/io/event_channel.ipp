@@ -3,7 +3,6 @@
 #ifndef PEERKIT_NODE_IO_EVENT_CHANNEL_IPP
 #define PEERKIT_NODE_IO_EVENT_CHANNEL_IPP
 
-#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/net/async_run.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/node/io/subscription_queue.hpp>

@@ -20,7 +20,6 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-#include <asio/post.hpp>
 
 #include <algorithm>
 #include <chrono>

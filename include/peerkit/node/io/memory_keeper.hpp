@@ -11,7 +11,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/io/cancellation.hpp>
-#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/io/detail/io_worker.hpp>
 #include <peerkit/net/node_config.hpp>
 #include <peerkit/node/detail/own_announcement.hpp>

@@ -5,6 +5,8 @@
 
 #include <peerkit/net/message.hpp>
 
+#include <exception>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 

@@ -430,13 +430,7 @@ PEERKIT_NODE_DECL result<void> node_base::revoke(byte_view revocation) {
         [&](auto& logic, auto now, auto& out) { return logic.introduce(revocation, now, out); });
 }
 
-PEERKIT_NODE_DECL std::vector<member_info> node_base::members() const {
-    std::vector<member_info> copies;
-    time_point const now = runtime_->now();
-    runtime_->logic().for_each_member(
-        [&](gossip::member_view const& m) { copies.push_back(detail::to_info(m, runtime_->logic().engine(), now)); });
-    return copies;
-}
+PEERKIT_NODE_DECL std::vector<member_info> node_base::members() const { return members({.departed = true}); }
 
 PEERKIT_NODE_DECL std::vector<member_info> node_base::members(gossip::member_query const& which) const {
     std::vector<member_info> copies;
@@ -491,9 +485,11 @@ PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries(node_id const& owne
 PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries_with(std::string_view prefix,
                                                                   gossip::member_query const& owners) const {
     std::vector<entry_info> copies;
-    runtime_->logic().for_each_entry_with(prefix, [&](gossip::member_view const& m, wire::entry_view const& e) {
-        if (owners.matches(m)) copies.push_back(detail::to_info(e, m.id()));
-    });
+    runtime_->logic().engine().for_each_entry_with(prefix,
+                                                   [&](gossip::member_view const& m, wire::entry_view const& e) {
+                                                       if (owners.matches(m))
+                                                           copies.push_back(detail::to_info(e, m.id()));
+                                                   });
     return copies;
 }
 

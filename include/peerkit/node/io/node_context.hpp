@@ -18,7 +18,6 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-#include <asio/co_spawn.hpp>
 
 #include <memory>
 #include <type_traits>

@@ -14,7 +14,6 @@
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/io/datagram_transport.hpp>
-#include <peerkit/io/detail/convert.hpp>
 #include <peerkit/io/detail/port_pair.hpp>
 #include <peerkit/io/detail/udp_transport.hpp>
 #include <peerkit/io/error.hpp>
@@ -37,9 +36,6 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-#include <asio/post.hpp>
-#include <asio/redirect_error.hpp>
-#include <asio/use_awaitable.hpp>
 
 #include <algorithm>
 #include <chrono>

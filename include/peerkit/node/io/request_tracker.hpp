@@ -19,14 +19,11 @@
 #include <peerkit/node/io/node_logger.hpp>
 #include <peerkit/node/io/response_dispatcher.hpp>
 
-#include <asio/post.hpp>
-
 #include <algorithm>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <string>
 #include <unordered_map>
 #include <utility>
 #include <vector>

@@ -12,7 +12,6 @@
 #include <peerkit/node/io/completion.hpp>
 
 #include <asio/any_io_executor.hpp>
-#include <asio/post.hpp>
 
 #include <exception>
 #include <memory>

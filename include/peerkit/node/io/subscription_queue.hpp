@@ -16,7 +16,6 @@
 #include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
 
-#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <mutex>

@@ -57,7 +57,7 @@ struct silence {
         if (alone)
             decider.call_all(book, alone, now, rng, standing_of, dial);
         else
-            decider.call_some(book, now, rng, standing_of, dial);
+            decider.call_some(book, now, rng, standing_of, dial, [](node::known_candidate&) { return false; });
     }
     /// Runs whenever it wants to.
     void pass(duration by) {
