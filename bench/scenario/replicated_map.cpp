@@ -162,7 +162,7 @@ public:
     void count_missing(std::string const&, count_handler) override {}
     [[nodiscard]] data::map_status status() const override { return {}; }
     [[nodiscard]] data::map_overview overview() const override { return {}; }
-    [[nodiscard]] std::vector<data::detail::map_problem> problems() const override { return {}; }
+    [[nodiscard]] std::vector<peerkit::node::trouble> problems() const override { return {}; }
     [[nodiscard]] std::function<std::size_t()> backlog(bool) override { return {}; }
 };
 

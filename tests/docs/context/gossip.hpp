@@ -4,7 +4,6 @@
 #define PEERKIT_TESTS_DOCS_CONTEXT_GOSSIP_HPP
 
 #include <context/sans_io.hpp>
-#include <peerkit/gossip/detail/event_queue.hpp>
 #include <peerkit/gossip/detail/output_digest.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/heartbeat.hpp>

@@ -92,7 +92,7 @@ public:
     template <typename T>
     [[nodiscard]] data::detail::waiter<T> make_waiter(completer<T> const& done) {
         auto complete_call = [this, call = done.state_](result<T> outcome) {
-            complete(call, completer<T>::to_completion(std::move(outcome)));
+            complete(call, to_completion(std::move(outcome)));
         };
         return {std::move(complete_call), [operation = done.state_->caller.get()] { return operation->is_wanted(); }};
     }

@@ -70,7 +70,7 @@ TEST_CASE("findings omit the candidates that a reported problem already covers")
         report.candidates.push_back(
             {.address = address, .last = peerkit::node::call_result::refused, .why = contact_error::refused});
     }
-    auto const findings = peerkit::net::findings_besides(report, {{.where = seed, .why = contact_error::refused}});
+    auto const findings = peerkit::net::findings_besides(report, {{.why = contact_error::refused, .where = seed}});
     REQUIRE(findings.size() == 2);
     CHECK(findings[1].text.starts_with("192.0.2.2:9000"));
     CHECK(findings[1].text.find("192.0.2.1") == std::string::npos);

@@ -3,33 +3,22 @@
 #ifndef PEERKIT_DATA_MAPS_IO_MAP_UPKEEP_HPP
 #define PEERKIT_DATA_MAPS_IO_MAP_UPKEEP_HPP
 
-#include <peerkit/data/error.hpp>
 #include <peerkit/data/io/data_link.hpp>
 #include <peerkit/data/maps/io/map_writer.hpp>
 #include <peerkit/data/maps/replica/map_machine.hpp>
 #include <peerkit/data/maps/replica/retired_replicas.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/io/detail/tasks.hpp>
-#include <peerkit/node/trouble.hpp>
 
 #include <asio/any_io_executor.hpp>
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
-
-[[nodiscard]] inline std::vector<peerkit::node::trouble> troubles_of(data::detail::map_machine const& map) {
-    std::vector<peerkit::node::trouble> troubles;
-    for (auto& [code, text] : map.problems())
-        troubles.push_back({.why = code, .lasting = code == data::data_error::not_ready, .nodes = std::move(text)});
-    return troubles;
-}
 
 /// Loads a map from `directory`, if any, and runs it on the link. Adds its problems to the node's `troubles` until the
 /// link closes, and its losses to the result of `leave`.
@@ -39,12 +28,8 @@ namespace net::detail {
     if (auto const attached = map_writer::attach(link, map, directory, std::string{name}); !attached) return attached;
     map.begin();
     link.run(machine);
-    link.report_troubles([&map] { return troubles_of(map); });
-    link.report_loss([&map]() -> std::optional<discovery::notice> {
-        auto loss = map.loss_on_stop();
-        if (!loss) return std::nullopt;
-        return discovery::notice{discovery::notice::severity::warning, loss->code, std::move(loss->text), true};
-    });
+    link.report_troubles([&map] { return map.problems(); });
+    link.report_loss([&map] { return map.loss_on_stop(); });
     return {};
 }
 

@@ -122,7 +122,7 @@ PEERKIT_DECL data::map_status partitioned_map::status() const { return state_->m
 PEERKIT_DECL data::map_overview partitioned_map::overview() const { return state_->machine->overview(); }
 
 PEERKIT_DECL std::vector<peerkit::node::trouble> partitioned_map::troubles() const {
-    return detail::troubles_of(*state_->machine);
+    return state_->machine->problems();
 }
 
 PEERKIT_DECL data::replication_status partitioned_map::replication() const { return state_->machine->replication(); }

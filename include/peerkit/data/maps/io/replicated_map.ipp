@@ -177,7 +177,7 @@ PEERKIT_DECL data::map_status replicated_map::status() const { return state_->ma
 PEERKIT_DECL data::map_overview replicated_map::overview() const { return state_->machine->overview(); }
 
 PEERKIT_DECL std::vector<peerkit::node::trouble> replicated_map::troubles() const {
-    return detail::troubles_of(*state_->machine);
+    return state_->machine->problems();
 }
 
 PEERKIT_DECL void replicated_map::start_confirm(state& self, std::size_t replicas, duration timeout,

@@ -83,7 +83,7 @@ public:
     PEERKIT_DECL void begin() override;
     [[nodiscard]] PEERKIT_DECL map_status status() const override;
     [[nodiscard]] PEERKIT_DECL map_overview overview() const override;
-    [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const override;
+    [[nodiscard]] PEERKIT_DECL std::vector<node::trouble> problems() const override;
     [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving) override;
     PEERKIT_DECL void on_request(node_id const& from, gossip::request_id id, byte_view payload) override;
     PEERKIT_DECL void on_event(gossip::event const& event) override;

@@ -253,7 +253,7 @@ PEERKIT_DECL replication_status partitioned_machine::replication() const {
     return now;
 }
 
-PEERKIT_DECL std::vector<map_problem> partitioned_machine::problems() const { return monitor_.problems(); }
+PEERKIT_DECL std::vector<node::trouble> partitioned_machine::problems() const { return monitor_.problems(); }
 
 PEERKIT_DECL map_overview partitioned_machine::overview() const {
     map_overview now{store_.max_size()};

@@ -33,7 +33,7 @@ public:
 
     /// Fills in all but the fields about outgoing partitions.
     [[nodiscard]] PEERKIT_DECL replication_status status() const;
-    [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const;
+    [[nodiscard]] PEERKIT_DECL std::vector<node::trouble> problems() const;
     /// The number of lost partitions that are still listed as a problem.
     [[nodiscard]] std::uint64_t recently_lost() const noexcept { return roster_.loss().partitions; }
     /// Stops listing past losses as a problem, as well as the one that the acceptance is about to cause.
@@ -51,13 +51,13 @@ private:
 
     /// Why this node cannot become ready although no transfer is running, as the rest of a sentence; or else empty.
     [[nodiscard]] PEERKIT_DECL std::string_view obstacle() const;
-    [[nodiscard]] PEERKIT_DECL map_problem loss(std::uint64_t partitions) const;
+    [[nodiscard]] PEERKIT_DECL node::trouble loss(std::uint64_t partitions) const;
     PEERKIT_DECL void record_loss(std::uint64_t partitions);
     /// Whether all the nodes whose absence caused the loss are back with their data, as after a network partition.
     [[nodiscard]] PEERKIT_DECL bool is_loss_undone() const;
     /// "node A" or "nodes A, B"
     [[nodiscard]] PEERKIT_DECL std::string names_of(std::vector<node_id> const& nodes) const;
-    PEERKIT_DECL void add_option_mismatch(std::vector<map_problem>& problems) const;
+    PEERKIT_DECL void add_option_mismatch(std::vector<node::trouble>& problems) const;
 
     group const& group_;
     map_problems const& common_;

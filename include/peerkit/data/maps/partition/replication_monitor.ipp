@@ -27,15 +27,16 @@ PEERKIT_DECL replication_status replication_monitor::status() const {
     return now;
 }
 
-PEERKIT_DECL std::vector<map_problem> replication_monitor::problems() const {
-    std::vector<map_problem> all = common_.current();
+PEERKIT_DECL std::vector<node::trouble> replication_monitor::problems() const {
+    std::vector<node::trouble> all = common_.current();
     std::string const map = common_.subject();
     replication_status const now = status();
     if (!is_ready_) {
         std::string_view const reason =
             obstacle().empty() ? " is still rebalancing after this node joined" : obstacle();
-        all.push_back({data_error::not_ready,
-                       map + (handoff_.round() != 0 ? std::string{reason} : map_problems::waiting_for_peers())});
+        all.push_back({.why = data_error::not_ready,
+                       .text = map + (handoff_.round() != 0 ? std::string{reason} : map_problems::waiting_for_peers()),
+                       .lasting = true});
     }
     if (now.unavailable != 0 && !handoff_.is_creation_blocked()) {
         all.push_back({{data_error::unavailable, now.unavailable},
@@ -65,8 +66,8 @@ PEERKIT_DECL void replication_monitor::on_tick() {
     is_ready_ = is_ready_ || (!handoff_.view_report().is_receiving && obstacle().empty());
     if (std::uint64_t const lost = handoff_.lost() - std::exchange(logged_lost_, handoff_.lost()); lost != 0) {
         if (!is_loss_expected_) record_loss(lost);
-        auto [code, text] = loss(lost);
-        group_.node().notify(code, std::move(text));
+        node::trouble problem = loss(lost);
+        group_.node().notify(problem.why, std::move(problem.text));
     }
     if (recently_lost() != 0 && (now >= loss_expires_at_ || is_loss_undone())) roster_.set_loss({});
     is_loss_expected_ = is_loss_expected_ && handoff_.report().has_unavailable;
@@ -119,7 +120,7 @@ PEERKIT_DECL std::string_view replication_monitor::obstacle() const {
     return {};
 }
 
-PEERKIT_DECL map_problem replication_monitor::loss(std::uint64_t partitions) const {
+PEERKIT_DECL node::trouble replication_monitor::loss(std::uint64_t partitions) const {
     return {{data_error::partitions_lost, partitions},
             common_.subject() + " has lost the replicas of " + std::to_string(partitions) +
                 " partitions on this node and continues without them; their keys come back if a replica returns"};
@@ -132,7 +133,7 @@ PEERKIT_DECL std::string replication_monitor::names_of(std::vector<node_id> cons
     return text;
 }
 
-PEERKIT_DECL void replication_monitor::add_option_mismatch(std::vector<map_problem>& problems) const {
+PEERKIT_DECL void replication_monitor::add_option_mismatch(std::vector<node::trouble>& problems) const {
     auto const own = roster::entry_of(*group_.find(group_.node().id()));
     if (!own) return;
     auto const describe = [](msg::placement_entry const& entry) {

@@ -59,17 +59,18 @@ public:
     [[nodiscard]] virtual map_status status() const = 0;
     [[nodiscard]] virtual map_overview overview() const = 0;
     /// Describes the data that would be gone if the node stopped now.
-    [[nodiscard]] std::optional<map_problem> loss_on_stop() const {
+    [[nodiscard]] std::optional<node::trouble> loss_on_stop() const {
         bool const is_stored = store_.has_log() && !store_.disk_error();
         if (is_stored || !store_.has_lasting_values() || !(overview().has_sole_copy || has_writes_in_flight()))
             return std::nullopt;
-        return map_problem{data_error::sole_copy_discarded,
-                           problems_.subject() + " has keys or counters that no other replica is known to have, and " +
-                               (store_.has_log() ? "cannot be written to disk" : "is held only in memory") +
-                               ", so they are discarded; see upgrade step \"Leaving\""};
+        return node::trouble{data_error::sole_copy_discarded,
+                             problems_.subject() +
+                                 " has keys or counters that no other replica is known to have, and " +
+                                 (store_.has_log() ? "cannot be written to disk" : "is held only in memory") +
+                                 ", so they are discarded; see upgrade step \"Leaving\""};
     }
-    /// `data_error::not_ready` among them keeps the node from being ready.
-    [[nodiscard]] virtual std::vector<map_problem> problems() const = 0;
+    /// `data_error::not_ready` among them is `lasting`, which keeps the node from being ready.
+    [[nodiscard]] virtual std::vector<node::trouble> problems() const = 0;
 
     [[nodiscard]] std::string_view check_invariants() const override {
         if (auto const broken = store_.check_invariants(); !broken.empty()) return broken;

@@ -204,8 +204,8 @@ PEERKIT_DECL map_overview replicated_machine::overview() const {
     return now;
 }
 
-PEERKIT_DECL std::vector<map_problem> replicated_machine::problems() const {
-    std::vector<map_problem> all = problems_.current();
+PEERKIT_DECL std::vector<node::trouble> replicated_machine::problems() const {
+    std::vector<node::trouble> all = problems_.current();
     if (repair_.status().is_ready) return all;
     std::string reason = group_.is_settled() ? " has not finished its initial sync" : map_problems::waiting_for_peers();
     if (repair_.blocked_by() == repair_schedule::obstacle::damage) {
@@ -215,7 +215,7 @@ PEERKIT_DECL std::vector<map_problem> replicated_machine::problems() const {
         reason = " exists only on members that are dead or unreachable; start one of them, or accept the loss; "
                  "see upgrade step \"Lost partitions\"";
     }
-    all.push_back({data_error::not_ready, problems_.subject() + reason});
+    all.push_back({.why = data_error::not_ready, .text = problems_.subject() + reason, .lasting = true});
     return all;
 }
 
