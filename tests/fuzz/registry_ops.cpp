@@ -5,6 +5,7 @@
 
 #include "support/registrants.hpp"
 #include "support/registry_disk.hpp"
+#include "support/registry_table.hpp"
 
 #include <algorithm>
 #include <array>
@@ -221,7 +222,7 @@ private:
             return;
         }
         if (cursor_.since == 0) copy_ = node_table{options().table, view->epoch};
-        auto page = view->to_page();
+        auto page = to_page(*view);
         cursor_ = {view->epoch, view->to, view->base};
         bool const more = page.more;
         auto const taken = copy_.apply(std::move(page), at_.now);
@@ -236,7 +237,7 @@ private:
             copy_.raise_floor(view->base);
             copy_version_ = copy_.version();
             copy_epoch_ = copy_.epoch();
-            require(copy_.hash() == table_.hash() && copy_.check_invariants() == table_fault::none);
+            require(copy_.hash() == table_.hash() && check_invariants(copy_) == table_fault::none);
         }
     }
     void list(std::size_t limit) {
@@ -279,7 +280,7 @@ private:
     void check() {
         for (auto const& change : changes_) disk_.store(change);
         changes_.clear();
-        require(table_.check_invariants() == table_fault::none);
+        require(check_invariants(table_) == table_fault::none);
         require(table_.size() == model_.size());
         for (std::size_t n = 0; n < nodes; ++n) {
             node_row const* const row = table_.find(id_of(n));

@@ -16,6 +16,8 @@
 #include <peerkit/registry_server/detail/admission.hpp>
 #include <peerkit/registry_server/detail/request_reader.hpp>
 
+#include "support/registrants.hpp"
+
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -71,7 +73,7 @@ int test() {
     std::array<std::byte, 16> challenge{};
     challenge[3] = std::byte{9};
     registry::registration asked{.record = bytes};
-    must(registry::answer_challenge(asked, challenge, node, network));
+    must(tests::answer_challenge(asked, challenge, node, network));
     using signer = crypto::ed25519_identity;
     bool const good =
         crypto::verify_record<signer>(seen, network) &&
@@ -103,7 +105,7 @@ int main(int argc, char** argv) {
             if (!from_hex(text, challenge) || !std::getline(words, body)) return 2;
             registry::request_reader reader;
             auto asked = must(reader.read_registration(body));
-            must(registry::answer_challenge(asked, challenge, node, network));
+            must(tests::answer_challenge(asked, challenge, node, network));
             std::cout << to_hex(asked.proof) << std::endl;
         }
     }

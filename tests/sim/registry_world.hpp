@@ -8,6 +8,7 @@
 
 #include "support/registrants.hpp"
 #include "support/registry_disk.hpp"
+#include "support/registry_table.hpp"
 
 #include <algorithm>
 #include <array>
@@ -185,7 +186,7 @@ public:
     void check_tables() {
         for (auto const& s : servers_) {
             if (!s->logic) continue;
-            auto const fault = s->logic->table().check_invariants();
+            auto const fault = check_invariants(s->logic->table());
             if (fault != table_fault::none) {
                 wrong.push_back("table of " + s->options.name + ": fault " + std::to_string(static_cast<int>(fault)));
             }
@@ -324,7 +325,7 @@ private:
             auto const poll = std::move(s.polls[n]);
             s.polls.erase(s.polls.begin() + static_cast<std::ptrdiff_t>(n));
             if (view) {
-                poll.answer(view->to_page());
+                poll.answer(to_page(*view));
             } else {
                 poll.answer(fail(view.error()));
             }

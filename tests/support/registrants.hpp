@@ -24,6 +24,20 @@ namespace tests {
 /// What nodes call a registry that has no address.
 inline constexpr peerkit::endpoint registry_name{peerkit::ip_address::v4(192, 0, 2, 80), 8000};
 
+/// Signs a challenge for the node that registers.
+/// @par Errors
+/// Those of `crypto::sign_challenge`.
+template <peerkit::crypto::SigningSigns Signer>
+[[nodiscard]] peerkit::result<void> answer_challenge(peerkit::registry::registration& asked,
+                                                     peerkit::registry::challenge_bytes const& challenge,
+                                                     Signer const& who, peerkit::network_id const& network) {
+    auto const proof = peerkit::crypto::sign_challenge(who, network, challenge, subject_of(asked));
+    if (!proof) return peerkit::fail(proof.error());
+    asked.challenge = challenge;
+    asked.proof.assign(proof->begin(), proof->end());
+    return {};
+}
+
 /// Node number `n`: its key follows from the number, its name is "node<n>" unless said otherwise.
 struct registrant {
     explicit registrant(std::uint64_t n)
@@ -59,7 +73,7 @@ struct registrant {
         return asked;
     }
     void prove(peerkit::registry::registration& asked, peerkit::registry::challenge_bytes const& challenge) const {
-        if (!peerkit::registry::answer_challenge(asked, challenge, identity, network)) asked.proof.clear();
+        if (!answer_challenge(asked, challenge, identity, network)) asked.proof.clear();
     }
     [[nodiscard]] peerkit::registry::node_row row(std::uint64_t version = 0,
                                                   std::string domain = "example.test") const {

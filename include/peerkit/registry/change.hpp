@@ -48,14 +48,6 @@ struct change_view {
     std::optional<std::uint64_t> hash{};
     std::vector<node_row const*> rows{};
     std::vector<tombstone const*> removed{};
-
-    /// Returns a copy.
-    [[nodiscard]] change_page to_page() const {
-        change_page page{epoch, since, to, base, more, hash, {}, {}, {}};
-        for (auto const* const row : rows) page.rows.push_back(*row);
-        for (auto const* const gone : removed) page.removed.push_back(*gone);
-        return page;
-    }
 };
 
 /// Store a new or changed node.

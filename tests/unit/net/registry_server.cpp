@@ -188,7 +188,7 @@ struct field {
         registry::answer_reader reader;
         registry::answer said;
         REQUIRE(reader.read(refused.body, said));
-        REQUIRE(answer_challenge(node, said.challenge.value(), *identity, network));
+        REQUIRE(tests::answer_challenge(node, said.challenge.value(), *identity, network));
         return to_json(node);
     }
 };

@@ -6,6 +6,8 @@
 
 #include <peerkit/core/rng.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
+#include <support/registrants.hpp>
+#include <support/registry_table.hpp>
 #include <support/signed_rows.hpp>
 
 #include <algorithm>
@@ -109,7 +111,8 @@ struct desk {
         asked.domain = domain;
         asked.found_by = "dns";
         CHECK(code(post("/api/register", to_json(asked)), 401) == "challenge");
-        REQUIRE(answer_challenge(asked, said.challenge.value(), fake_identity{n}, test_support::registry_network));
+        REQUIRE(
+            tests::answer_challenge(asked, said.challenge.value(), fake_identity{n}, test_support::registry_network));
         auto const response = post("/api/register", to_json(asked));
         CHECK(response.status == 200);
         CHECK(read(response).status == "registered");
@@ -229,13 +232,13 @@ TEST_CASE("a recorded registration registers nobody") {
     auto const challenged = d.post("/api/register", to_json(asked));
     CHECK(d.code(challenged, 401) == "challenge");
     CHECK(header(challenged, "www-authenticate") == "Peerkit-Challenge");
-    REQUIRE(answer_challenge(asked, d.said.challenge.value(), fake_identity{1}, test_support::registry_network));
+    REQUIRE(tests::answer_challenge(asked, d.said.challenge.value(), fake_identity{1}, test_support::registry_network));
     d.at.now += 2min;
     CHECK(d.code(d.post("/api/register", to_json(asked)), 401) == "challenge");
     auto const another = d.said.challenge.value();
     CHECK(d.names(d.get("/api/nodes")).empty());
     // Somebody else's proof.
-    REQUIRE(answer_challenge(asked, another, fake_identity{2}, test_support::registry_network));
+    REQUIRE(tests::answer_challenge(asked, another, fake_identity{2}, test_support::registry_network));
     CHECK(d.code(d.post("/api/register", to_json(asked)), 401) == "challenge");
 }
 
@@ -571,9 +574,10 @@ TEST_CASE("who shows the registries' token can free a name at once, for a machin
     rebuilt.record = test_support::registry_record(2, 1, false, "node1");
     rebuilt.domain = "example.test";
     CHECK(d.code(d.post("/api/register", to_json(rebuilt)), 401) == "challenge");
-    REQUIRE(answer_challenge(rebuilt, d.said.challenge.value(), fake_identity{2}, test_support::registry_network));
+    REQUIRE(
+        tests::answer_challenge(rebuilt, d.said.challenge.value(), fake_identity{2}, test_support::registry_network));
     CHECK(d.post("/api/register", to_json(rebuilt)).status == 200);
-    CHECK(d.logic.table().check_invariants() == registry::table_fault::none);
+    CHECK(check_invariants(d.logic.table()) == registry::table_fault::none);
 
     desk replica{options_of(registry::registry_role::secondary)};
     CHECK(replica.code(replica.post("/api/release", body, shown), 503) == "not_root");
@@ -593,7 +597,7 @@ TEST_CASE("a replica without its root serves what it has and says so, and keeps 
 
     registry::registration asked = asked_of(1);
     CHECK(d.code(d.post("/api/register", to_json(asked)), 401) == "challenge");
-    REQUIRE(answer_challenge(asked, d.said.challenge.value(), fake_identity{1}, test_support::registry_network));
+    REQUIRE(tests::answer_challenge(asked, d.said.challenge.value(), fake_identity{1}, test_support::registry_network));
     auto const queued = d.post("/api/register", to_json(asked));
     CHECK(queued.status == 202);
     CHECK(d.read(queued).status == "queued");
@@ -607,7 +611,8 @@ TEST_CASE("two replicas with writes of their own do not call their lists by the 
         std::string const before = header(d.get("/api/nodes"), "etag");
         registry::registration asked = asked_of(n);
         CHECK(d.code(d.post("/api/register", to_json(asked)), 401) == "challenge");
-        REQUIRE(answer_challenge(asked, d.said.challenge.value(), fake_identity{n}, test_support::registry_network));
+        REQUIRE(
+            tests::answer_challenge(asked, d.said.challenge.value(), fake_identity{n}, test_support::registry_network));
         REQUIRE(d.post("/api/register", to_json(asked)).status == 202);
         tags.push_back(header(d.get("/api/nodes"), "etag"));
         CHECK(tags.back() != before);

@@ -26,30 +26,12 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
 
-/// Contradictions that `node_table::check_invariants` can find.
-enum class table_fault : std::uint8_t {
-    none = 0,
-    wrong_id,            ///< a row is stored under another id than that of its announcement
-    too_many_rows,       ///< more than `max_rows`
-    too_many_removals,   ///< more than `max_removals`
-    version_not_indexed, ///< a row cannot be found by its version
-    version_index_size,  ///< there are versions without a row
-    version_ahead,       ///< a row or tombstone is newer than the table
-    name_not_indexed,    ///< a row cannot be found by its name
-    name_index_wrong,    ///< a name leads to no row, or to a row with another name
-    removal_below_floor, ///< a tombstone is older than the table claims to remember
-    removed_and_present, ///< a node has a row and a tombstone
-    removal_index,       ///< a tombstone cannot be found by its id or name
-    wrong_hash,          ///< the hash does not match the rows
-};
-
 /// The nodes of a registry, and the tombstones of nodes that were removed. `registry_logic::table` returns it.
 ///
 /// Each change gives the table a new version, which the changed row or tombstone keeps. So a replica that names its
 /// last version gets only what has changed since, unless tombstones were forgotten in the meantime.
 ///
-/// `list`, `write_all`, `check_invariants` and the `for_each` functions go through all nodes. All others use indexes.
-/// Not thread-safe.
+/// `list`, `write_all` and the `for_each` functions go through all nodes. All others use indexes. Not thread-safe.
 ///
 /// @par Example
 /// @code
@@ -171,10 +153,9 @@ public:
         for (auto const& [version, held] : removed_) f(held.gone);
     }
 
-    /// Returns the first contradiction in the table, or `none`. For tests.
-    [[nodiscard]] PEERKIT_DECL table_fault check_invariants() const;
-
 private:
+    friend struct node_table_audit; // of the tests
+
     /// What a row takes in a page beside its record, roughly.
     static constexpr std::size_t overhead = 300;
     static constexpr std::size_t domains = 256;

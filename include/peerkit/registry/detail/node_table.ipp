@@ -181,42 +181,6 @@ PEERKIT_DECL node_listing node_table::list(node_query const& query) const {
     return page;
 }
 
-PEERKIT_DECL table_fault node_table::check_invariants() const {
-    if (rows_.size() > caps_.max_rows) return table_fault::too_many_rows;
-    if (removed_.size() > caps_.max_removals) return table_fault::too_many_removals;
-    std::uint64_t sum = 0;
-    for (auto const& [id, held] : rows_) {
-        node_row const& row = held.row;
-        if (row.id != id || row.view().id() != id) return table_fault::wrong_id;
-        if (row.version > version_) return table_fault::version_ahead;
-        auto const version = versions_.find(row.version);
-        if (version == versions_.end() || version->second->first != id) return table_fault::version_not_indexed;
-        if (names_.count(name_of(row)) == 0) return table_fault::name_not_indexed;
-        if (removed_ids_.count(id) != 0) return table_fault::removed_and_present;
-        sum += row.content_hash();
-    }
-    if (versions_.size() != rows_.size()) return table_fault::version_index_size;
-    for (auto const at : names_) {
-        auto const held = rows_.find(at->first);
-        if (held == rows_.end() || held != at) return table_fault::name_index_wrong;
-    }
-    if (!std::is_sorted(names_.begin(), names_.end(), by_name{})) return table_fault::name_index_wrong;
-    for (auto const& [key, version] : removed_names_) {
-        auto const at = removed_.find(version);
-        if (at == removed_.end() || name_key(at->second.gone.domain, at->second.gone.name) != key) {
-            return table_fault::removal_index;
-        }
-    }
-    for (auto const& [version, held] : removed_) {
-        if (version <= floor_) return table_fault::removal_below_floor;
-        if (version > version_) return table_fault::version_ahead;
-        auto const at = removed_ids_.find(held.gone.id);
-        if (at == removed_ids_.end() || at->second != version) return table_fault::removal_index;
-    }
-    if (removed_.size() != removed_ids_.size()) return table_fault::removal_index;
-    return sum == hash_ ? table_fault::none : table_fault::wrong_hash;
-}
-
 PEERKIT_DECL std::string node_table::name_key(std::string_view domain, std::string_view name) {
     std::string key;
     key.reserve(domain.size() + 1 + name.size());

@@ -32,19 +32,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
 
-/// Signs a challenge for the node that registers.
-/// @par Errors
-/// Those of `crypto::sign_challenge`.
-template <crypto::SigningSigns Signer>
-[[nodiscard]] result<void> answer_challenge(registration& asked, challenge_bytes const& challenge, Signer const& who,
-                                            network_id const& network) {
-    auto const proof = crypto::sign_challenge(who, network, challenge, subject_of(asked));
-    if (!proof) return fail(proof.error());
-    asked.challenge = challenge;
-    asked.proof.assign(proof->begin(), proof->end());
-    return {};
-}
-
 /// Makes challenges and checks the answers. A challenge is a counter, and a keyed hash of this number and the node. So
 /// requests for challenges take no memory. One bit for each number says whether it was answered, 128 KiB in all. Not
 /// thread-safe.

@@ -3,6 +3,7 @@
 #include <peerkit/registry/detail/node_table.hpp>
 
 #include "support/registrants.hpp"
+#include "support/registry_table.hpp"
 
 #include <doctest/doctest.h>
 
@@ -30,7 +31,7 @@ result<void> follow(node_table const& from, node_table& to, change_cursor cursor
         if (!view) return fail(view.error());
         bool const more = view->more;
         cursor = {view->epoch, view->to, view->base};
-        if (auto const ok = to.apply(view->to_page(), start.now); !ok) return ok;
+        if (auto const ok = to.apply(to_page(*view), start.now); !ok) return ok;
         if (!more) return {};
     }
 }
@@ -57,7 +58,7 @@ TEST_CASE("every change makes one version, which its row carries") {
     CHECK(table.find_removed(registrant{1}.id())->version == 5);
     CHECK(table.remove(registrant{1}.id(), start) == nullptr);
     CHECK(table.version() == 5);
-    CHECK(table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(table) == table_fault::none);
 }
 
 TEST_CASE("a node is found by its name in its domain, also after it took another") {
@@ -70,7 +71,7 @@ TEST_CASE("a node is found by its name in its domain, also after it took another
     (void)table.put(registrant{1}.named("db").at_incarnation(3).row(0, "other.test"));
     CHECK(table.find_name("example.test", "db") == nullptr);
     CHECK(table.find_name("other.test", "db")->id == registrant{1}.id());
-    CHECK(table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(table) == table_fault::none);
 }
 
 TEST_CASE("an expired node's name is held for a time, and its tombstone ends when it comes back") {
@@ -82,7 +83,7 @@ TEST_CASE("an expired node's name is held for a time, and its tombstone ends whe
     (void)table.put(registrant{1}.at_incarnation(2).row());
     CHECK(table.find_held_name("example.test", "node1", start.now, 10min) == nullptr);
     CHECK(table.find_removed(registrant{1}.id()) == nullptr);
-    CHECK(table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(table) == table_fault::none);
 }
 
 TEST_CASE("the figures of a heartbeat change neither version nor hash") {
@@ -95,7 +96,7 @@ TEST_CASE("the figures of a heartbeat change neither version nor hash") {
     CHECK(table.find(registrant{1}.id())->standing == 9);
     CHECK(table.version() == 1);
     CHECK(table.hash() == before);
-    CHECK(table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(table) == table_fault::none);
 }
 
 TEST_CASE("what changed since a version is each node once, as it is now, ascending") {
@@ -136,7 +137,7 @@ TEST_CASE("a follower has the same rows after everything and after changes, in p
         CHECK(same(root, copy));
         CHECK(copy.find_name("example.test", "node1")->id == registrant{2}.id());
         CHECK(copy.find_name("example.test", "node2")->id == registrant{12}.id());
-        CHECK(copy.check_invariants() == table_fault::none);
+        CHECK(check_invariants(copy) == table_fault::none);
     }
 }
 
@@ -150,7 +151,7 @@ TEST_CASE("two nodes that exchange their names are told in pages of one") {
     CHECK(same(root, copy));
     CHECK(copy.find_name("example.test", "node1")->id == registrant{2}.id());
     CHECK(copy.find_name("example.test", "node2")->id == registrant{1}.id());
-    CHECK(copy.check_invariants() == table_fault::none);
+    CHECK(check_invariants(copy) == table_fault::none);
 }
 
 TEST_CASE("whoever fetches everything page by page hears of what happens meanwhile") {
@@ -160,7 +161,7 @@ TEST_CASE("whoever fetches everything page by page hears of what happens meanwhi
     CHECK(first->more);
     CHECK_FALSE(first->hash);
     change_cursor const next{first->epoch, first->to, first->base};
-    REQUIRE(copy.apply(first->to_page(), start.now));
+    REQUIRE(copy.apply(to_page(*first), start.now));
     (void)root.remove(registrant{1}.id(), start); // one that was told
     (void)root.remove(registrant{5}.id(), start); // one that was not
     (void)root.put(registrant{2}.at_incarnation(2).row());
@@ -192,12 +193,12 @@ TEST_CASE("another epoch, a version from the future and forgotten removals need 
     // Everything can be had all the same, and a walk that began before goes on or begins anew.
     CHECK(table.read({}, plenty, plenty)->rows.size() == 2);
     CHECK(table.read({42, 4, 7}, plenty, plenty).error() == registry_error::snapshot_needed);
-    CHECK(table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(table) == table_fault::none);
 }
 
 TEST_CASE("a page that does not fit, is out of order or is too much changes nothing") {
     node_table root = table_with(4), copy{{.max_rows = 3}, 42};
-    auto const page = [&] { return root.read({}, plenty, plenty)->to_page(); };
+    auto const page = [&] { return to_page(*root.read({}, plenty, plenty)); };
     CHECK(copy.apply(page(), start.now).error() == registry_error::table_full);
     auto other = page();
     other.epoch = 41;
@@ -217,7 +218,7 @@ TEST_CASE("a page that does not fit, is out of order or is too much changes noth
     CHECK(copy.apply(std::move(back), start.now).error() == registry_error::malformed);
     CHECK(copy.size() == 0);
     CHECK(copy.version() == 0);
-    CHECK(copy.check_invariants() == table_fault::none);
+    CHECK(check_invariants(copy) == table_fault::none);
 }
 
 TEST_CASE("a follower that has drifted apart notices it by the hash") {
@@ -249,7 +250,7 @@ TEST_CASE("what was stored is there again, and tombstones are as old as they wer
     moment const later{time_point{} + 5s, start.unix_ms + 4 * 60'000};
     REQUIRE(after.restore(std::move(saved), later));
     CHECK(same(before, after));
-    CHECK(after.check_invariants() == table_fault::none);
+    CHECK(check_invariants(after) == table_fault::none);
     CHECK(after.find_held_name("example.test", "node2", later.now + 5min, 10min) != nullptr);
     CHECK(after.find_held_name("example.test", "node2", later.now + 6min, 10min) == nullptr);
     CHECK(after.read({42, 4, 4}, plenty, plenty)->removed.size() == 1);
@@ -264,7 +265,7 @@ TEST_CASE("a new epoch has the same rows, and nobody's version counts any more")
     CHECK(table.read({42, 4, 4}, plenty, plenty).error() == registry_error::snapshot_needed);
     CHECK(table.read({77, 3, 3}, plenty, plenty).error() == registry_error::snapshot_needed);
     CHECK(table.read({}, plenty, plenty)->epoch == 77);
-    CHECK(table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(table) == table_fault::none);
 }
 
 TEST_CASE("pages of a listing ascend by id and leave nobody out, also when nodes come and go between them") {

@@ -4,6 +4,7 @@
 
 #include "support/registrants.hpp"
 #include "support/registry_disk.hpp"
+#include "support/registry_table.hpp"
 
 #include <doctest/doctest.h>
 
@@ -172,7 +173,7 @@ TEST_CASE("who takes another name leaves the old one to whoever comes, and canno
     CHECK(s.add(registrant{1}.named("node2").at_incarnation(2)).error() == registry_error::name_taken);
     CHECK(s.add(registrant{1}.named("db").at_incarnation(2)));
     CHECK(s.add(registrant{3}.named("node1")));
-    CHECK(s.table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(s.table) == table_fault::none);
 }
 
 TEST_CASE("the key itself may come back at once with its name, but not with an older announcement") {
@@ -196,7 +197,7 @@ TEST_CASE("a live node whose name an operator frees comes back through a replica
     CHECK(s.add(back, caller{.replica = "east"}).error() == registry_error::stale_record);
     ++back.removal;
     CHECK(s.add(back, caller{.replica = "east"}));
-    CHECK(s.table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(s.table) == table_fault::none);
 }
 
 TEST_CASE("who expired or made room comes back through a replica with the same announcement, also after a restart") {
@@ -402,7 +403,7 @@ TEST_CASE("a name that an operator frees is anybody's at once, whoever has it or
         later.at = s.at;
         REQUIRE(later.table.restore(s.stored(), later.at));
         for (stage* const one : {&s, &later}) {
-            CHECK(one->table.check_invariants() == table_fault::none);
+            CHECK(check_invariants(one->table) == table_fault::none);
             // Only the name is free: what was taken out does not come back from a replica's queue.
             if (!had) {
                 CHECK(one->add(registrant{1}.named("db").asks(), {.replica = "east"}).error() ==

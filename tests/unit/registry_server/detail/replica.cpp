@@ -3,6 +3,7 @@
 #include <peerkit/registry_server/detail/replica.hpp>
 
 #include "support/registrants.hpp"
+#include "support/registry_table.hpp"
 
 #include <doctest/doctest.h>
 
@@ -55,7 +56,7 @@ struct stage {
     result<void> serve(fetch_changes const& asked, std::size_t rows = 1'000) {
         auto const view = root.read(asked.cursor, rows, 1U << 20U);
         if (!view) return page(asked, fail(view.error()));
-        return page(asked, view->to_page());
+        return page(asked, to_page(*view));
     }
     /// Fetches until it is where the root is. The next long poll is not begun.
     void catch_up() {
@@ -245,7 +246,7 @@ TEST_CASE("a root whose version went back, or who tells another history, is fetc
         CHECK(s.count.divergences == (further ? 1U : 0U));
         s.catch_up();
         CHECK(s.table.find(registrant{1}.id()) == nullptr);
-        CHECK(s.table.check_invariants() == table_fault::none);
+        CHECK(check_invariants(s.table) == table_fault::none);
     }
 }
 
@@ -288,7 +289,7 @@ TEST_CASE("one announcement that is damaged at the root is left out, and the oth
     CHECK(s.table.hash() == s.root.hash());
     CHECK(s.count.divergences == 0);
     CHECK(s.count.snapshots == 1);
-    CHECK(s.table.check_invariants() == table_fault::none);
+    CHECK(check_invariants(s.table) == table_fault::none);
 }
 
 TEST_CASE("a root of which more than a few announcements are wrongly signed is not followed") {
