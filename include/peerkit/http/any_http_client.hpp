@@ -14,7 +14,6 @@
 
 #include <concepts>
 #include <memory>
-#include <type_traits>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE

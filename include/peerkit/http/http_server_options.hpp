@@ -65,14 +65,12 @@ struct http_server_options {
 
 /// The counters of an HTTP server.
 struct http_server_counters {
-    std::uint64_t connections = 0; ///< accepted connections, refused ones included
-    std::uint64_t open = 0;        ///< the present number of connections
-    std::uint64_t requests = 0;    ///< requests that a handler was called for
-    std::uint64_t malformed = 0;   ///< requests that were answered with 4xx before a handler was called
-    std::uint64_t timed_out = 0;   ///< connections that were closed because a request or an answer took too long
-    std::uint64_t evicted = 0;     ///< idle connections that were closed to accept another one
-    std::uint64_t refused = 0;     ///< connections that were answered with 503 or closed because there were too many
-    std::uint64_t accept_errors = 0;
+    std::uint64_t open = 0;      ///< the present number of connections
+    std::uint64_t requests = 0;  ///< requests that a handler was called for
+    std::uint64_t malformed = 0; ///< requests that were answered with 4xx before a handler was called
+    std::uint64_t timed_out = 0; ///< connections that were closed because a request or an answer took too long
+    std::uint64_t evicted = 0;   ///< idle connections that were closed to accept another one
+    std::uint64_t refused = 0;   ///< connections that were answered with 503 or closed because there were too many
 };
 
 } // namespace net

@@ -13,7 +13,6 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/io_context.hpp>
-#include <asio/post.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -146,10 +146,6 @@ public:
     [[nodiscard]] std::uint64_t generation() const noexcept { return enrollment_.generation(); }
     /// Returns the address of the registry that answered last. Empty if none has.
     [[nodiscard]] std::string const& in_use() const noexcept { return in_use_; }
-    /// Returns the last good list of nodes.
-    [[nodiscard]] std::vector<discovery::candidate> const& last_good() const noexcept { return nodes_.all(); }
-    /// Returns the protocol.
-    [[nodiscard]] Protocol const& protocol() const noexcept { return protocol_; }
 
 private:
     struct trouble {

@@ -6,7 +6,6 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/registry/error.hpp>
 
 #include <span>
 #include <string>

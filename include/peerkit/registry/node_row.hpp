@@ -57,7 +57,6 @@ enum class node_status : std::uint8_t { online = 0, offline = 1 };
 ///
 /// @par Example
 /// @code
-/// registry::lease_id lease = registry::lease_id::parse("00112233445566778899aabbccddeeff").value();
 /// log(row.lease.admits(lease)); // true if the node may renew its registration
 /// @endcode
 struct lease_id {
@@ -65,17 +64,6 @@ struct lease_id {
 
     /// Returns false for a lease of zeros.
     [[nodiscard]] constexpr explicit operator bool() const noexcept { return *this != lease_id{}; }
-    /// Reads 32 hexadecimal digits.
-    ///
-    /// @par Errors
-    /// `bad_hex`.
-    [[nodiscard]] static result<lease_id> parse(std::string_view text) noexcept {
-        lease_id made;
-        if (auto const done = from_hex(text, made.bytes); !done) return fail(done.error());
-        return made;
-    }
-    /// Returns 32 hexadecimal digits.
-    [[nodiscard]] std::string to_string() const { return to_hex(bytes); }
     [[nodiscard]] friend constexpr bool operator==(lease_id const&, lease_id const&) noexcept = default;
     /// Returns true if `given` is this lease. Takes the same time for all values. A lease of zeros admits none.
     [[nodiscard]] constexpr bool admits(lease_id const& given) const noexcept {

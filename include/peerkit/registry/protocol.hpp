@@ -13,7 +13,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
-#include <peerkit/discovery/detail/http_headers.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/wire/record.hpp>
@@ -26,8 +25,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
-#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -113,17 +110,6 @@ namespace detail {
     return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < '\x7f'; });
 }
 } // namespace detail
-
-/// Returns how long the header `Retry-After` of a reply asks to wait (RFC 9110, 10.2.3), at most one day. Zero if there
-/// is none.
-///
-/// @par Example
-/// @code
-/// log(registry::retry_after({.status = 503, .headers = {{"retry-after", "30"}}})); // 30 s
-/// @endcode
-[[nodiscard]] inline duration retry_after(discovery::http_reply const& reply) noexcept {
-    return discovery::detail::retry_after(reply);
-}
 
 /// Returns the first line of an error message in plain text: printable ASCII, at most `refused::most_words` bytes.
 [[nodiscard]] inline std::string first_words(std::string_view text) {

@@ -10,7 +10,6 @@
 
 #include <concepts>
 #include <string_view>
-#include <type_traits>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace store {

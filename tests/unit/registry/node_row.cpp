@@ -41,8 +41,6 @@ TEST_CASE("a lease admits itself, and no lease admits nobody") {
     CHECK_FALSE(mine.admits(tests::lease_number(4)));
     CHECK_FALSE(mine.admits({}));
     CHECK_FALSE(lease_id{}.admits({}));
-    CHECK(lease_id::parse(mine.to_string()) == mine);
-    CHECK_FALSE(lease_id::parse("03"));
 }
 
 TEST_CASE("reputation is a number from 0 to 100") {

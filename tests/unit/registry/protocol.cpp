@@ -2,6 +2,8 @@
 // Tests of the registry protocol concept: what is one, and what lacks something.
 #include <peerkit/registry/protocol.hpp>
 
+#include <peerkit/discovery/detail/http_headers.hpp>
+
 #include "support/plain_registry.hpp"
 
 #include <doctest/doctest.h>
@@ -31,7 +33,7 @@ TEST_CASE("a refusal is by default a bad reply of one registry, for which anothe
 
 TEST_CASE("a reply says in seconds or by a date how long to wait; the date is measured by its own") {
     auto const wait = [](char const* text, char const* date) {
-        return registry::retry_after({429, {}, {{"date", date}, {"retry-after", text}}});
+        return discovery::detail::retry_after({429, {}, {{"date", date}, {"retry-after", text}}});
     };
     char const* const now = "Thu, 31 Dec 2026 23:59:30 GMT";
     CHECK(wait("7", now) == 7s);

@@ -202,10 +202,10 @@ TEST_CASE("a registration is told online peers that follow it, itself left out")
 TEST_CASE("a lease is shown to its registrant only, and another does not do") {
     desk d;
     auto lease = d.register_node(1);
-    CHECK(d.get("/api/snapshot").body.find(lease.to_string()) == std::string::npos);
+    CHECK(d.get("/api/snapshot").body.find(peerkit::to_hex(lease.bytes)) == std::string::npos);
     CHECK(d.get("/api/snapshot").body.find("lease") == std::string::npos);
     auto const shown = d.get("/api/snapshot", replica_headers());
-    CHECK(shown.body.find(lease.to_string()) != std::string::npos);
+    CHECK(shown.body.find(peerkit::to_hex(lease.bytes)) != std::string::npos);
     lease.bytes[0] ^= std::byte{1};
     CHECK(d.code(d.post("/api/heartbeat", desk::lease_body(1, lease)), 404) == "unknown_node");
     CHECK(d.code(d.post("/api/deregister", desk::lease_body(1, lease)), 404) == "unknown_node");

@@ -5,7 +5,6 @@
 
 #include <peerkit/http/any_http_client.hpp>
 #include <peerkit/io/cancellation.hpp>
-#include <peerkit/io/detail/file_read.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

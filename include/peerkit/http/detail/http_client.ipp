@@ -10,9 +10,7 @@
 #include <peerkit/http/detail/http_client_connection.hpp>
 #include <peerkit/http/detail/http_exchange.hpp>
 #include <peerkit/http/detail/http_message.hpp>
-#include <peerkit/http/detail/http_syntax.hpp>
 #include <peerkit/http/detail/tls_stream.ipp>
-#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/error.hpp>
 #include <peerkit/net/http_client.hpp>
@@ -204,7 +202,6 @@ struct http_client::shared {
     asio::any_io_executor executor;
     any_resolver resolver;
     http_client_options options;
-    std::size_t under_way = 0;
     std::size_t running = 0;
     std::deque<gate*> waiting;        ///< the longest first
     std::deque<idle_connection> kept; ///< the oldest first
@@ -215,7 +212,7 @@ PEERKIT_DECL http_client::http_client(asio::any_io_executor executor, http_clien
                                       any_resolver resolver)
     : shared_{std::make_shared<shared>(std::move(executor), how, std::move(resolver))} {}
 
-PEERKIT_DECL std::size_t http_client::under_way() const noexcept { return shared_->under_way; }
+PEERKIT_DECL std::size_t http_client::under_way() const noexcept { return shared_->running + shared_->waiting.size(); }
 
 PEERKIT_DECL std::size_t http_client::kept_connections() const {
     auto const now = shared::clock::now();
@@ -232,11 +229,6 @@ PEERKIT_DECL http_answer http_client::ask(std::shared_ptr<shared> self, std::sha
     if (stop->stopped()) co_return fail(discovery_error::unavailable, ECANCELED, "http");
     if (self->full() && self->waiting.size() >= self->options.most_waiting)
         co_return fail(discovery_error::unavailable, EAGAIN, "http queue");
-    struct counted {
-        std::size_t& of;
-        explicit counted(std::size_t& count) : of{count} { ++of; }
-        ~counted() { --of; }
-    } const counts{self->under_way};
 
     duration const limit = std::clamp<duration>(what.timeout, duration::zero(), std::chrono::hours{24});
     auto const attempt = std::make_shared<stop_state>();

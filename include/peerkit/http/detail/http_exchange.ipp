@@ -10,7 +10,6 @@
 #include <peerkit/http/detail/http_message.hpp>
 #include <peerkit/http/detail/http_syntax.hpp>
 #include <peerkit/io/detail/convert.hpp>
-#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/error.hpp>
 #include <peerkit/sys/async.hpp>

@@ -21,8 +21,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Characters, words, numbers and dates in the lines of a message.
-
 /// A request or an answer as it was received.
 struct http_message {
     std::string method;  ///< of a request: "GET"

@@ -445,7 +445,6 @@ inline void take_in(std::shared_ptr<http_server_state> const& s, asio::ip::tcp::
     asio::error_code ec;
     ip_endpoint const from = from_asio(socket.remote_endpoint(ec));
     if (ec) return; // gone already
-    ++s->counted.connections;
     bool const room = make_room(*s, from.address);
     if (!room) {
         ++s->counted.refused;
@@ -465,16 +464,13 @@ inline void accept_clients(std::shared_ptr<http_server_state> const& s) {
         if (s->stopped) return;
         if (!ec) {
             take_in(s, std::move(socket));
-        } else {
-            ++s->counted.accept_errors;
-            if (ec != asio::error::connection_aborted) {
-                // Without descriptors the connection stays in the queue and would wake us again at once.
-                s->pause.expires_after(std::chrono::milliseconds{50});
-                s->pause.async_wait([s](asio::error_code) {
-                    if (!s->stopped) accept_clients(s);
-                });
-                return;
-            }
+        } else if (ec != asio::error::connection_aborted) {
+            // Without descriptors the connection stays in the queue and would wake us again at once.
+            s->pause.expires_after(std::chrono::milliseconds{50});
+            s->pause.async_wait([s](asio::error_code) {
+                if (!s->stopped) accept_clients(s);
+            });
+            return;
         }
         accept_clients(s);
     });

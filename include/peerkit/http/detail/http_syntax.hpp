@@ -6,7 +6,6 @@
 #include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/detail/config.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>

@@ -4,6 +4,7 @@
 #define PEERKIT_REGISTRY_DETAIL_CONSUL_IPP
 
 #include <peerkit/core/detail/ascii.hpp>
+#include <peerkit/discovery/detail/http_headers.hpp>
 #include <peerkit/registry/consul.hpp>
 #include <peerkit/registry/detail/json_reply.hpp>
 
@@ -94,7 +95,7 @@ PEERKIT_DECL client_answer consul::refusal(client_task task, discovery::http_rep
     bool const wants_tls = said.find("HTTP request to an HTTPS server") != std::string::npos;
     bool const elsewhere = reply.status >= 500 || reply.status == 429 || reply.status == 404 || wants_tls;
     return refused{denied ? error{discovery_error::not_permitted} : error{discovery_error::http_refused, reply.status},
-                   std::move(said), retry_after(reply), elsewhere};
+                   std::move(said), discovery::detail::retry_after(reply), elsewhere};
 }
 
 struct consul::instance {

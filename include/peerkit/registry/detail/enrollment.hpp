@@ -7,13 +7,12 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/registry/client_options.hpp>
-#include <peerkit/registry/detail/server_search.hpp>
+#include <peerkit/registry/detail/server_list.hpp>
 #include <peerkit/registry/protocol.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
@@ -51,16 +50,6 @@ enum class enrollment_state : std::uint8_t {
     registered,
     lost, ///< a registry has lost the registration, or none has answered for the time to live
 };
-/// Returns the state as text, such as "registered".
-[[nodiscard]] constexpr std::string_view to_string(enrollment_state state) noexcept {
-    switch (state) {
-    case enrollment_state::unregistered: return "unregistered";
-    case enrollment_state::registering: return "registering";
-    case enrollment_state::registered: return "registered";
-    case enrollment_state::lost: return "lost";
-    }
-    return "unknown";
-}
 
 /// Decides when `client` registers this node or renews its registration: after a third of the time to live, changed by
 /// up to 10 % at random. Not thread-safe.
@@ -108,11 +97,11 @@ public:
         if (state_ == enrollment_state::registering) ++generation_;
         state_ = enrollment_state::registered;
         incarnation_ = saying_;
-        duration const life = what.time_to_live > duration::zero() ? what.time_to_live : wished_;
-        life_ = std::clamp(life, least_time_to_live, longest_time_to_live);
-        duration const interval = what.interval > duration::zero() ? std::min(what.interval, life_) : life_ / 3;
+        duration const given = what.time_to_live > duration::zero() ? what.time_to_live : wished_;
+        duration const life = std::clamp(given, least_time_to_live, longest_time_to_live);
+        duration const interval = what.interval > duration::zero() ? std::min(what.interval, life) : life / 3;
         next_ = saturating_add(now, jitter(rng, interval, 10));
-        until_ = saturating_add(now, life_);
+        until_ = saturating_add(now, life);
         paused_ = false;
         pause_.reset();
     }
@@ -162,7 +151,6 @@ private:
     std::uint64_t generation_ = 0;
     std::uint64_t incarnation_ = 0; ///< that is known there
     std::uint64_t saying_ = 0;
-    duration life_{};
     time_point next_ = time_point::min();
     time_point until_ = time_point::min();
     bool paused_ = false;

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_REGISTRY_DETAIL_ETCD_IPP
 #define PEERKIT_REGISTRY_DETAIL_ETCD_IPP
 
+#include <peerkit/discovery/detail/http_headers.hpp>
 #include <peerkit/registry/detail/json_reply.hpp>
 #include <peerkit/registry/etcd.hpp>
 
@@ -150,7 +151,7 @@ PEERKIT_DECL client_answer etcd::refusal(client_task task, discovery::http_reply
                           says("CommonName of client");
     no.why = no_right ? error{discovery_error::not_permitted}
                       : error{discovery_error::http_refused, reply.status == 200 ? 0 : reply.status};
-    no.retry_after = retry_after(reply);
+    no.retry_after = discovery::detail::retry_after(reply);
     // A member without a leader, one that is full or too busy, no etcd, or one without a gateway: another may do.
     no.elsewhere =
         reply.status >= 500 || reply.status == 429 || reply.status == 404 || code == exhausted || code == unavailable;

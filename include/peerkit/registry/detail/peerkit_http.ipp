@@ -3,6 +3,7 @@
 #ifndef PEERKIT_REGISTRY_DETAIL_PEERKIT_HTTP_IPP
 #define PEERKIT_REGISTRY_DETAIL_PEERKIT_HTTP_IPP
 
+#include <peerkit/discovery/detail/http_headers.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
 #include <peerkit/registry/peerkit_http.hpp>
 
@@ -95,7 +96,7 @@ PEERKIT_DECL client_answer peerkit_http::answer(client_task task, discovery::htt
     if (reply.status == 304 && task == client_task::list && who.begins) return unchanged{};
     registry::answer& said = state_->said;
     if (auto const sound = state_->reader.read(reply.body, said); !sound)
-        return refused{discovery::discovery_error::bad_reply, {}, retry_after(reply), true};
+        return refused{discovery::discovery_error::bad_reply, {}, discovery::detail::retry_after(reply), true};
     if (said.error && error_of(said.error->code) == registry_error::challenge && said.challenge) {
         challenge_ = *said.challenge;
         return challenged{{challenge_.begin(), challenge_.end()}, subject_of(registration_of(who))};
@@ -231,7 +232,8 @@ PEERKIT_DECL client_answer peerkit_http::refusal(error_answer const& said, disco
     bool const elsewhere = !known_as || foreign || is_transient(*known_as) || *known_as == registry_error::not_found ||
                            *known_as == registry_error::wrong_registry || *known_as == registry_error::unauthorized ||
                            reply.status >= 500 || reply.status == 429;
-    duration const wait = said.retry_after_s != 0 ? std::chrono::seconds{said.retry_after_s} : retry_after(reply);
+    duration const wait =
+        said.retry_after_s != 0 ? std::chrono::seconds{said.retry_after_s} : discovery::detail::retry_after(reply);
     return refused{said.to_error(), said.message.substr(0, refused::most_words), foreign ? foreign_rests : wait,
                    elsewhere};
 }

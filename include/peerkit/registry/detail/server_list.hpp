@@ -47,8 +47,6 @@ struct server_address {
     [[nodiscard]] std::string origin() const { return (tls ? "https://" : "http://") + where.to_string(); }
     /// Returns the same with the path.
     [[nodiscard]] std::string url() const { return origin() + path; }
-    /// Returns the address as in "[2001:db8::7]:8000".
-    [[nodiscard]] std::string text() const { return where.to_string(); }
 
     /// Returns whether both are the same registry, however it was found.
     [[nodiscard]] bool same(server_address const& other) const noexcept {

@@ -4,7 +4,6 @@
 #define PEERKIT_REGISTRY_SERVER_DETAIL_API_FORMAT_IPP
 
 #include <peerkit/core/limits.hpp>
-#include <peerkit/registry/http_message.hpp>
 #include <peerkit/registry/node_row.hpp>
 #include <peerkit/registry_server/detail/api_format.hpp>
 

@@ -37,8 +37,6 @@ class answer_reader;
 class root_exchange {
 public:
     PEERKIT_DECL explicit root_exchange(registry_options const& options);
-    PEERKIT_DECL root_exchange(root_exchange&&) noexcept;
-    PEERKIT_DECL root_exchange& operator=(root_exchange&&) noexcept;
     PEERKIT_DECL ~root_exchange();
 
     [[nodiscard]] PEERKIT_DECL discovery::http_request encode(root_request const& wanted) const;

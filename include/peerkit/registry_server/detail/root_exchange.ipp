@@ -16,8 +16,6 @@ PEERKIT_DECL root_exchange::root_exchange(registry_options const& options)
       reader_{std::make_unique<answer_reader>()} {
     if (options.client_token.empty()) headers_.push_back({"peerkit-open", "yes"});
 }
-PEERKIT_DECL root_exchange::root_exchange(root_exchange&&) noexcept = default;
-PEERKIT_DECL root_exchange& root_exchange::operator=(root_exchange&&) noexcept = default;
 PEERKIT_DECL root_exchange::~root_exchange() = default;
 
 PEERKIT_DECL discovery::http_request root_exchange::encode(root_request const& wanted) const {

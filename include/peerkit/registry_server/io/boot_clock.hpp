@@ -30,6 +30,8 @@ struct boot_clock {
     }
 };
 
+static_assert(check_clock<boot_clock>());
+
 } // namespace detail
 
 } // namespace net

@@ -6,13 +6,11 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/error.hpp>
 #include <peerkit/registry/change.hpp>
 #include <peerkit/registry_server/detail/change_backlog.hpp>
 
 #include <asio/any_io_executor.hpp>
-#include <asio/post.hpp>
 
 #include <chrono>
 #include <condition_variable>
@@ -22,7 +20,6 @@
 #include <mutex>
 #include <span>
 #include <string>
-#include <thread>
 #include <unordered_map>
 #include <utility>
 #include <variant>

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_REGISTRY_SERVER_IO_REGISTRY_SERVER_IPP
 #define PEERKIT_REGISTRY_SERVER_IO_REGISTRY_SERVER_IPP
 
-#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/io/detail/tasks.hpp>
 #include <peerkit/net/registry_server.hpp>
 #include <peerkit/sys/host.hpp>
@@ -436,10 +435,6 @@ PEERKIT_DECL registry_server::logic_type const& registry_server::logic() const n
 PEERKIT_DECL ip_endpoint registry_server::local() const { return state_->http->local(); }
 
 PEERKIT_DECL http_server_counters registry_server::http_counters() const { return state_->http->counters(); }
-
-PEERKIT_DECL void registry_server::write_snapshot() {
-    if (state_->journal) state_->journal->snapshot();
-}
 
 } // namespace net
 

@@ -88,7 +88,7 @@ TEST_CASE("the answer to a registration comes back with the peers it tells") {
     REQUIRE(read.done);
     CHECK(read.said.status == "registered");
     CHECK(read.said.id == peer.id);
-    CHECK(read.said.lease.to_string() == "000102030405060708090a0b0c0d0e0f");
+    CHECK(peerkit::to_hex(read.said.lease.bytes) == "000102030405060708090a0b0c0d0e0f");
     CHECK(read.said.heartbeat_interval_s == 45);
     CHECK(read.said.nodes.size() == 1);
     CHECK_FALSE(read.said.error);

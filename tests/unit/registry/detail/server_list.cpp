@@ -158,5 +158,4 @@ TEST_CASE("a registry is written with or without scheme and port") {
     CHECK(url("http://a/b?c").empty());
     CHECK(url("a/b").empty());
     CHECK(url("http://a b").empty());
-    CHECK(at(1).text() == "10.0.0.1:8000");
 }

@@ -172,7 +172,7 @@ TEST_CASE("a heartbeat and a deregistration need both node and lease") {
     CHECK(field_refused("{}") == "node_id");
     CHECK(field_refused(R"({"node_id":")" + beat.id.to_string() + R"("})") == "lease");
     CHECK(field_refused(R"({"node_id":")" + beat.id.to_string() + R"(","lease":"12"})") == "lease");
-    CHECK(field_refused(R"({"node_id":5,"lease":")" + beat.lease.to_string() + R"("})") == "node_id");
+    CHECK(field_refused(R"({"node_id":5,"lease":")" + peerkit::to_hex(beat.lease.bytes) + R"("})") == "node_id");
 }
 
 TEST_CASE("the heartbeats of a replica are as many as one request may hold") {
