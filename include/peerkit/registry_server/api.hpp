@@ -158,8 +158,6 @@ public:
         hides_state_ = !logic_->accepts({});
         return refuse_here(error{why, position, field}, at);
     }
-    /// Returns the number of responses by route and status.
-    [[nodiscard]] response_counts const& counts() const noexcept { return counts_; }
 
 private:
     [[nodiscard]] static std::optional<std::size_t> find_route(std::string_view path) noexcept {
@@ -229,7 +227,7 @@ private:
     }
     /// Counts an answer and gives it the headers all have.
     [[nodiscard]] api_response answered(api_response&& response, moment const& at) {
-        counts_.add(route_, response.status);
+        ++counts_[{route_, response.status}];
         route_ = api_routes.size();
         // In a header as well, for answers without a body.
         if (auto const now = mark(at); now.stale)

@@ -205,75 +205,44 @@ private:
     reading read_top_field(char const* key, value& v) {
         using discovery::json_key_is;
         answer& out = *out_;
-        switch (key[0]) {
-        case 'b':
-            if (json_key_is(key, "base\"")) return named("base", read_number(v, out.base));
-            if (json_key_is(key, "behind_s\"")) return named("behind_s", read_number(v, out.mark.behind_s));
-            break;
-        case 'c':
-            if (json_key_is(key, "challenge\"")) {
-                challenge_bytes challenge{};
-                reading const state = read_hex(v, byte_span{challenge});
-                if (state == reading::got) out.challenge = challenge;
-                return named("challenge", state);
-            }
-            break;
-        case 'e':
-            if (json_key_is(key, "epoch\"")) return named("epoch", read_hex(v, out.mark.epoch));
-            if (json_key_is(key, "error\"")) return named("error", read_error(v));
-            break;
-        case 'h':
-            if (json_key_is(key, "hash\"")) {
-                std::uint64_t hash = 0;
-                reading const state = read_hex(v, hash);
-                if (state == reading::got) out.hash = hash;
-                return named("hash", state);
-            }
-            if (json_key_is(key, "heartbeat_interval\"")) {
-                std::uint64_t seconds = out.heartbeat_interval_s;
-                reading const state = read_number(v, seconds);
-                out.heartbeat_interval_s = static_cast<std::uint32_t>(seconds < 1      ? 1
-                                                                      : seconds > 3600 ? 3600
-                                                                                       : seconds);
-                return named("heartbeat_interval", state);
-            }
-            break;
-        case 'l':
-            if (json_key_is(key, "lease\"")) return named("lease", read_hex(v, byte_span{out.lease.bytes}));
-            break;
-        case 'm':
-            if (json_key_is(key, "more\"")) return named("more", discovery::read_json(v, out.more));
-            break;
-        case 'n':
-            if (json_key_is(key, "nodes\"")) return named("nodes", read_rows(v));
-            if (json_key_is(key, "node_id\"")) return named("node_id", read_hex(v, byte_span{out.id.bytes}));
-            if (json_key_is(key, "next\"")) return named("next", read_text(v, 2 * node_id::size, out.next));
-            break;
-        case 'p':
-            if (json_key_is(key, "peers\"")) return named("peers", read_rows(v));
-            break;
-        case 'r':
-            if (json_key_is(key, "removed\"")) return named("removed", read_removals(v));
-            break;
-        case 's':
-            if (json_key_is(key, "status\"")) return named("status", read_text(v, 31, out.status));
-            if (json_key_is(key, "since\"")) return named("since", read_number(v, out.since));
-            if (json_key_is(key, "stale\"")) return named("stale", discovery::read_json(v, out.mark.stale));
-            if (json_key_is(key, "self_preservation\"")) {
-                return named("self_preservation", discovery::read_json(v, out.mark.self_preservation));
-            }
-            break;
-        case 't':
-            if (json_key_is(key, "to\"")) return named("to", read_number(v, out.to));
-            break;
-        case 'u':
-            if (json_key_is(key, "usual\"")) return named("usual", read_usual(v));
-            break;
-        case 'v':
-            if (json_key_is(key, "version\"")) return named("version", read_number(v, out.mark.version));
-            break;
-        default: break;
+        if (json_key_is(key, "base\"")) return named("base", read_number(v, out.base));
+        if (json_key_is(key, "behind_s\"")) return named("behind_s", read_number(v, out.mark.behind_s));
+        if (json_key_is(key, "challenge\"")) {
+            challenge_bytes challenge{};
+            reading const state = read_hex(v, byte_span{challenge});
+            if (state == reading::got) out.challenge = challenge;
+            return named("challenge", state);
         }
+        if (json_key_is(key, "epoch\"")) return named("epoch", read_hex(v, out.mark.epoch));
+        if (json_key_is(key, "error\"")) return named("error", read_error(v));
+        if (json_key_is(key, "hash\"")) {
+            std::uint64_t hash = 0;
+            reading const state = read_hex(v, hash);
+            if (state == reading::got) out.hash = hash;
+            return named("hash", state);
+        }
+        if (json_key_is(key, "heartbeat_interval\"")) {
+            std::uint64_t seconds = out.heartbeat_interval_s;
+            reading const state = read_number(v, seconds);
+            out.heartbeat_interval_s = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(seconds, 1, 3600));
+            return named("heartbeat_interval", state);
+        }
+        if (json_key_is(key, "lease\"")) return named("lease", read_hex(v, byte_span{out.lease.bytes}));
+        if (json_key_is(key, "more\"")) return named("more", discovery::read_json(v, out.more));
+        if (json_key_is(key, "nodes\"")) return named("nodes", read_rows(v));
+        if (json_key_is(key, "node_id\"")) return named("node_id", read_hex(v, byte_span{out.id.bytes}));
+        if (json_key_is(key, "next\"")) return named("next", read_text(v, 2 * node_id::size, out.next));
+        if (json_key_is(key, "peers\"")) return named("peers", read_rows(v));
+        if (json_key_is(key, "removed\"")) return named("removed", read_removals(v));
+        if (json_key_is(key, "status\"")) return named("status", read_text(v, 31, out.status));
+        if (json_key_is(key, "since\"")) return named("since", read_number(v, out.since));
+        if (json_key_is(key, "stale\"")) return named("stale", discovery::read_json(v, out.mark.stale));
+        if (json_key_is(key, "self_preservation\"")) {
+            return named("self_preservation", discovery::read_json(v, out.mark.self_preservation));
+        }
+        if (json_key_is(key, "to\"")) return named("to", read_number(v, out.to));
+        if (json_key_is(key, "usual\"")) return named("usual", read_usual(v));
+        if (json_key_is(key, "version\"")) return named("version", read_number(v, out.mark.version));
         return discovery::skip_json(v, 1, max_depth);
     }
 

@@ -21,32 +21,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
 
-/// Number of HTTP responses by route and status.
-///
-/// @par Example
-/// @code
-/// registry::response_counts counts;
-/// counts.add(4, 200);
-/// log(counts.of(4, 200)); // 1
-/// @endcode
-class response_counts {
-public:
-    /// Counts a response. `route` is an index of `api_routes`.
-    void add(std::size_t route, unsigned status) { ++counts_[{route, status}]; }
-    /// Returns the number of responses of a route with this status.
-    [[nodiscard]] std::uint64_t of(std::size_t route, unsigned status) const {
-        auto const found = counts_.find({route, status});
-        return found != counts_.end() ? found->second : 0;
-    }
-    /// Calls `f(route, status, count)` for each count.
-    template <typename F>
-    void for_each(F&& f) const {
-        for (auto const& [key, count] : counts_) f(key.first, key.second, count);
-    }
-
-private:
-    std::map<std::pair<std::size_t, unsigned>, std::uint64_t> counts_{};
-};
+/// Number of HTTP responses by route, which is an index of `api_routes`, and status.
+using response_counts = std::map<std::pair<std::size_t, unsigned>, std::uint64_t>;
 
 /// Returns all metrics of a registry in the text format of Prometheus. Takes time in proportion to the number of nodes.
 template <typename Logic, typename Routes>
@@ -77,10 +53,11 @@ template <typename Logic, typename Routes>
         out.sample(logic.counters().refusals(row.value), {{"code", row.code}});
     }
     out.counter("responses", "HTTP responses, by route and status.");
-    counts.for_each([&](std::size_t route, unsigned status, std::uint64_t count) {
+    for (auto const& [key, count] : counts) {
+        auto const [route, status] = key;
         std::string_view const path = route < routes.size() ? routes[route].path : std::string_view{"other"};
         out.sample(count, {{"route", path}, {"status", std::to_string(status)}});
-    });
+    }
     return std::move(out).text();
 }
 

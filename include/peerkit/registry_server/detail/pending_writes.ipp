@@ -45,11 +45,7 @@ PEERKIT_DECL void pending_writes::confirm(queued_write const& write, lease_id co
                                           node_table const& table) {
     auto const at = entries_.find(write.id());
     if (at == entries_.end() || at->second.write != write.number) return;
-    if (version <= table.version()) {
-        entries_.erase(at);
-        ++edits_;
-        return;
-    }
+    if (version <= table.version()) return drop(write);
     at->second.confirmed = version;
     if (at->second.row) at->second.row->lease = lease;
 }

@@ -38,11 +38,7 @@ PEERKIT_DECL result<void> check_bounds(stored_state const& state) noexcept {
 }
 
 PEERKIT_DECL stored_state head_of(stored_state const& state) {
-    stored_state head;
-    head.owner = state.owner;
-    head.network = state.network;
-    head.incarnation = state.incarnation;
-    return head;
+    return {state.owner, state.network, state.incarnation, {}, {}, {}};
 }
 
 PEERKIT_DECL result<void> check_successor(stored_state const& held, stored_state const& next) noexcept {

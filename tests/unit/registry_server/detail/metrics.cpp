@@ -17,24 +17,12 @@
 
 namespace registry = peerkit::registry;
 
-TEST_CASE("answers are counted by route and status") {
-    registry::response_counts counts;
-    counts.add(2, 200);
-    counts.add(2, 200);
-    counts.add(2, 404);
-    CHECK(counts.of(2, 200) == 2);
-    CHECK(counts.of(2, 404) == 1);
-    CHECK(counts.of(1, 200) == 0);
-}
-
 TEST_CASE("every line is a comment or a sample of the family announced before it, no sample twice") {
     registry::registry_options options;
     peerkit::time_point const now{};
     registry::registry_logic<peerkit::crypto::fake_identity, peerkit::seeded_rng> logic{options, peerkit::seeded_rng{1},
                                                                                         now};
-    registry::response_counts counts;
-    counts.add(0, 200);
-    counts.add(7, 404);
+    registry::response_counts const counts{{{0, 200}, 1}, {{7, 404}, 1}};
     struct named {
         std::string_view path;
     };
