@@ -18,7 +18,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -82,8 +81,7 @@ private:
     std::string name_; ///< of the file in it
     sqlite_connection db_;
     network_id network_;
-    bool named_;                                            ///< the database says which network it is of
-    std::map<std::string_view, sqlite_statement> prepared_; ///< by their text; after `db_`, which must outlive them
+    bool named_; ///< the database says which network it is of
 };
 
 } // namespace store

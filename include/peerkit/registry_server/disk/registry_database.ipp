@@ -12,30 +12,18 @@ namespace detail {
 /// Writes the changes of a registry to its database, one kind in each `operator()`.
 struct change_writer {
     sqlite_connection& db;
-    std::map<std::string_view, sqlite_statement>& prepared;
 
-    /// Runs a statement with these values. The statement is prepared once, so `sql` must be a literal.
-    template <typename... Values>
-    [[nodiscard]] result<void> run(std::string_view sql, Values const&... values) const {
-        auto at = prepared.find(sql);
-        if (at == prepared.end()) {
-            auto made = db.prepare(sql);
-            if (!made) return fail(made.error());
-            at = prepared.emplace(sql, std::move(*made)).first;
-        }
-        return run_with(at->second, values...);
-    }
     [[nodiscard]] result<void> put_meta(std::uint64_t epoch, std::uint64_t version, std::uint64_t floor,
                                         bool follows) const {
-        return run("INSERT INTO meta (one, epoch, version, floor, follows) VALUES (1, ?1, ?2, ?3, ?4)"
-                   " ON CONFLICT (one) DO UPDATE SET epoch = ?1, version = ?2, floor = ?3, follows = ?4",
-                   epoch, version, floor, follows);
+        return db.run("INSERT INTO meta (one, epoch, version, floor, follows) VALUES (1, ?1, ?2, ?3, ?4)"
+                      " ON CONFLICT (one) DO UPDATE SET epoch = ?1, version = ?2, floor = ?3, follows = ?4",
+                      epoch, version, floor, follows);
     }
 
     result<void> operator()(network_id const& network) const {
-        return run("INSERT INTO meta (one, epoch, version, floor, network) VALUES (1, 0, 0, 0, ?1)"
-                   " ON CONFLICT (one) DO UPDATE SET network = ?1",
-                   network.bytes);
+        return db.run("INSERT INTO meta (one, epoch, version, floor, network) VALUES (1, 0, 0, 0, ?1)"
+                      " ON CONFLICT (one) DO UPDATE SET network = ?1",
+                      network.bytes);
     }
     result<void> operator()(registry::row_put const& change) const {
         registry::node_row const& row = change.row;
@@ -43,31 +31,31 @@ struct change_writer {
         wire::record_view const record = row.view();
         std::string const address = record.address_count() == 0 ? std::string{} : record.gossip_endpoint(0).to_string();
         auto done =
-            run("INSERT INTO nodes (id, name, address, domain, registry, found_by, status, version,"
-                " first_seen_ms, lease, record) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
-                " ON CONFLICT (id) DO UPDATE SET name = ?2, address = ?3, domain = ?4, registry = ?5,"
-                " found_by = ?6, status = ?7, version = ?8, first_seen_ms = ?9, lease = ?10, record = ?11",
-                row.id.bytes, record.name(), address, row.domain, row.registry, row.found_by,
-                static_cast<std::uint8_t>(row.status), row.version, row.first_seen_ms, row.lease.bytes, row.record);
+            db.run("INSERT INTO nodes (id, name, address, domain, registry, found_by, status, version,"
+                   " first_seen_ms, lease, record) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
+                   " ON CONFLICT (id) DO UPDATE SET name = ?2, address = ?3, domain = ?4, registry = ?5,"
+                   " found_by = ?6, status = ?7, version = ?8, first_seen_ms = ?9, lease = ?10, record = ?11",
+                   row.id.bytes, record.name(), address, row.domain, row.registry, row.found_by,
+                   static_cast<std::uint8_t>(row.status), row.version, row.first_seen_ms, row.lease.bytes, row.record);
         if (!done) return fail(done.error());
-        done = run("INSERT INTO figures (id, last_heartbeat_ms, uptime_ms, standing) VALUES (?1, ?2, ?3, ?4)"
-                   " ON CONFLICT (id) DO UPDATE SET last_heartbeat_ms = ?2, uptime_ms = ?3, standing = ?4",
-                   row.id.bytes, row.last_heartbeat_ms, row.uptime_ms, row.standing);
-        return done ? run("DELETE FROM tombstones WHERE id = ?1", row.id.bytes) : done;
+        done = db.run("INSERT INTO figures (id, last_heartbeat_ms, uptime_ms, standing) VALUES (?1, ?2, ?3, ?4)"
+                      " ON CONFLICT (id) DO UPDATE SET last_heartbeat_ms = ?2, uptime_ms = ?3, standing = ?4",
+                      row.id.bytes, row.last_heartbeat_ms, row.uptime_ms, row.standing);
+        return done ? db.run("DELETE FROM tombstones WHERE id = ?1", row.id.bytes) : done;
     }
     result<void> operator()(registry::row_removed const& change) const {
         registry::tombstone const& gone = change.gone;
-        auto done = run("DELETE FROM nodes WHERE id = ?1", gone.id.bytes);
-        if (done) done = run("DELETE FROM figures WHERE id = ?1", gone.id.bytes);
+        auto done = db.run("DELETE FROM nodes WHERE id = ?1", gone.id.bytes);
+        if (done) done = db.run("DELETE FROM figures WHERE id = ?1", gone.id.bytes);
         if (!done) return fail(done.error());
-        return run("INSERT OR REPLACE INTO tombstones (id, domain, name, incarnation, version, removed_ms, expired)"
-                   " VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
-                   gone.id.bytes, gone.domain, gone.name, gone.incarnation, gone.version, gone.removed_ms,
-                   gone.expired);
+        return db.run("INSERT OR REPLACE INTO tombstones (id, domain, name, incarnation, version, removed_ms, expired)"
+                      " VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+                      gone.id.bytes, gone.domain, gone.name, gone.incarnation, gone.version, gone.removed_ms,
+                      gone.expired);
     }
     result<void> operator()(registry::row_touched const& change) const {
-        return run("UPDATE figures SET last_heartbeat_ms = ?2, uptime_ms = ?3, standing = ?4 WHERE id = ?1",
-                   change.id.bytes, change.last_heartbeat_ms, change.uptime_ms, change.standing);
+        return db.run("UPDATE figures SET last_heartbeat_ms = ?2, uptime_ms = ?3, standing = ?4 WHERE id = ?1",
+                      change.id.bytes, change.last_heartbeat_ms, change.uptime_ms, change.standing);
     }
     result<void> operator()(registry::table_reset const& change) const {
         auto const done = db.execute("DELETE FROM nodes; DELETE FROM figures; DELETE FROM tombstones", "reset");
@@ -75,14 +63,16 @@ struct change_writer {
     }
     result<void> operator()(registry::table_at const& change) const {
         auto const done = put_meta(change.epoch, change.version, change.floor, change.follows);
-        return done ? run("DELETE FROM tombstones WHERE version <= ?1", change.floor) : done;
+        return done ? db.run("DELETE FROM tombstones WHERE version <= ?1", change.floor) : done;
     }
-    result<void> operator()(registry::port_moved const& to) const { return run("UPDATE meta SET port = ?1", to.port); }
+    result<void> operator()(registry::port_moved const& to) const {
+        return db.run("UPDATE meta SET port = ?1", to.port);
+    }
     result<void> operator()(registry::write_queued const& change) const {
-        return run("INSERT OR REPLACE INTO queue (number, bytes) VALUES (?1, ?2)", change.number, change.bytes);
+        return db.run("INSERT OR REPLACE INTO queue (number, bytes) VALUES (?1, ?2)", change.number, change.bytes);
     }
     result<void> operator()(registry::write_done const& change) const {
-        return run("DELETE FROM queue WHERE number = ?1", change.number);
+        return db.run("DELETE FROM queue WHERE number = ?1", change.number);
     }
 };
 
@@ -176,7 +166,7 @@ PEERKIT_DECL result<void> registry_database::apply(std::span<registry::durable_c
     if (changes.empty()) return {};
     auto transaction = sqlite_transaction::begin(db_);
     if (!transaction) return fail(transaction.error());
-    detail::change_writer const write{db_, prepared_};
+    detail::change_writer const write{db_};
     if (!named_) {
         if (auto const done = write(network_); !done) return done;
     }

@@ -16,6 +16,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -72,7 +73,6 @@ public:
     PEERKIT_DECL void bind(int index, std::int64_t value) noexcept;
     PEERKIT_DECL void bind(int index, std::string_view text) noexcept;
     PEERKIT_DECL void bind(int index, byte_view blob) noexcept;
-    PEERKIT_DECL void bind(int index, std::nullptr_t) noexcept;
     /// @}
 
     /// Moves to the next row. Returns false if there is none; the statement can then be run again.
@@ -141,6 +141,24 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> execute(std::string const& sql, char const* doing = "execute");
     /// Prepares the first statement of a text.
     [[nodiscard]] PEERKIT_DECL result<sqlite_statement> prepare(std::string_view sql);
+    /// Runs a statement with these values as its parameters. Integers of any type are stored with 64 bits. The
+    /// statement is prepared once, so `sql` must be a literal.
+    template <typename... Values>
+    [[nodiscard]] result<void> run(std::string_view sql, Values const&... values) {
+        auto at = prepared_.find(sql);
+        if (at == prepared_.end()) {
+            auto made = prepare(sql);
+            if (!made) return fail(made.error());
+            at = prepared_.emplace(sql, std::move(*made)).first;
+        }
+        int index = 0;
+        auto const bind = [&]<typename T>(T const& value) {
+            using stored = std::conditional_t<std::is_integral_v<T>, std::int64_t, T const&>;
+            at->second.bind(++index, static_cast<stored>(value));
+        };
+        (bind(values), ...);
+        return at->second.run();
+    }
     /// Runs a statement and calls `use(row)` for each row, until it returns an error. The row is a `sqlite_statement`.
     template <typename Use>
     [[nodiscard]] result<void> each(std::string_view sql, Use use) {
@@ -157,12 +175,8 @@ public:
     /// `database_failed`.
     [[nodiscard]] PEERKIT_DECL result<std::int64_t> integer(std::string_view sql);
 
-    /// Returns how many rows the last INSERT, UPDATE or DELETE has changed.
-    [[nodiscard]] std::int64_t changes() const noexcept { return ::sqlite3_changes(get()); }
     /// Returns the connection for functions of SQLite that are not wrapped here. This object still owns it.
     [[nodiscard]] sqlite3* get() const noexcept { return made_.get(); }
-    /// Returns the error of the last call with `get()`. `doing` becomes its field and must have static lifetime.
-    [[nodiscard]] PEERKIT_DECL error failure(char const* doing) const noexcept;
 
 private:
     struct closing {
@@ -171,6 +185,7 @@ private:
     explicit sqlite_connection(sqlite3* made) noexcept : made_{made} {}
 
     std::unique_ptr<sqlite3, closing> made_;
+    std::map<std::string_view, sqlite_statement> prepared_; ///< by their text; after `made_`, which must outlive them
 };
 
 /// A transaction. It is rolled back when it is destroyed, unless `commit` was called.
@@ -268,18 +283,6 @@ namespace detail {
 /// Runs an integrity check, a query that yields 0 for a damaged database.
 /// @par Errors `damaged`; `unusable` if the check failed because of a read error; those of `sqlite_connection::integer`
 [[nodiscard]] PEERKIT_DECL result<void> check_integrity(sqlite_connection& db, std::string_view sql, char const* doing);
-
-/// Runs a statement with these values as its parameters. Integers of any type are stored with 64 bits.
-template <typename... Values>
-[[nodiscard]] result<void> run_with(sqlite_statement& statement, Values const&... values) {
-    int index = 0;
-    auto const bind = [&]<typename T>(T const& value) {
-        using stored = std::conditional_t<std::is_integral_v<T>, std::int64_t, T const&>;
-        statement.bind(++index, static_cast<stored>(value));
-    };
-    (bind(values), ...);
-    return statement.run();
-}
 
 } // namespace detail
 } // namespace store

@@ -52,10 +52,6 @@ PEERKIT_DECL void sqlite_statement::bind(int index, byte_view blob) noexcept {
                                SQLITE_TRANSIENT));
 }
 
-PEERKIT_DECL void sqlite_statement::bind(int index, std::nullptr_t) noexcept {
-    note(::sqlite3_bind_null(get(), index));
-}
-
 PEERKIT_DECL result<bool> sqlite_statement::step() noexcept {
     if (int const failed = std::exchange(unbound_, SQLITE_OK); failed != SQLITE_OK) {
         reset();
@@ -126,7 +122,7 @@ PEERKIT_DECL result<sqlite_connection> sqlite_connection::open(std::string const
 
 PEERKIT_DECL result<void> sqlite_connection::execute(std::string const& sql, char const* doing) {
     int const code = ::sqlite3_exec(get(), sql.c_str(), nullptr, nullptr, nullptr);
-    return code == SQLITE_OK ? result<void>{} : fail(failure(doing));
+    return code == SQLITE_OK ? result<void>{} : fail(detail::last_failure(get(), doing));
 }
 
 PEERKIT_DECL result<sqlite_statement> sqlite_connection::prepare(std::string_view sql) {
@@ -134,7 +130,7 @@ PEERKIT_DECL result<sqlite_statement> sqlite_connection::prepare(std::string_vie
     if (sql.size() > std::numeric_limits<int>::max()) return fail(store_error::too_large, sql.size(), "prepare");
     int const code = ::sqlite3_prepare_v3(get(), sql.data(), static_cast<int>(sql.size()), SQLITE_PREPARE_PERSISTENT,
                                           &made, nullptr);
-    if (code != SQLITE_OK) return fail(failure("prepare"));
+    if (code != SQLITE_OK) return fail(detail::last_failure(get(), "prepare"));
     if (made == nullptr) return fail(store_error::database_failed, SQLITE_MISUSE, "prepare");
     return sqlite_statement{made};
 }
@@ -146,10 +142,6 @@ PEERKIT_DECL result<std::int64_t> sqlite_connection::integer(std::string_view sq
     if (!row) return fail(row.error());
     if (!*row) return fail(store_error::database_failed, SQLITE_DONE, "no row");
     return asked->integer(0);
-}
-
-PEERKIT_DECL error sqlite_connection::failure(char const* doing) const noexcept {
-    return detail::last_failure(get(), doing);
 }
 
 PEERKIT_DECL result<sqlite_transaction> sqlite_transaction::begin(sqlite_connection& on) {

@@ -52,44 +52,40 @@ namespace detail {
 /// Writes all tables but that of the peers.
 [[nodiscard]] inline result<void> write_own(sqlite_connection& db, stored_state const& state,
                                             std::uint64_t generation) {
-    auto put =
-        db.prepare("INSERT INTO own (one, owner, network, incarnation, generation) VALUES (1, ?1, ?2, ?3, ?4)"
-                   " ON CONFLICT (one) DO UPDATE SET owner = ?1, network = ?2, incarnation = ?3, generation = ?4");
-    if (!put) return fail(put.error());
-    if (auto const done = run_with(*put, state.owner.bytes, state.network.bytes, state.incarnation, generation); !done)
-        return done;
+    auto const own =
+        db.run("INSERT INTO own (one, owner, network, incarnation, generation) VALUES (1, ?1, ?2, ?3, ?4)"
+               " ON CONFLICT (one) DO UPDATE SET owner = ?1, network = ?2, incarnation = ?3, generation = ?4",
+               state.owner.bytes, state.network.bytes, state.incarnation, generation);
+    if (!own) return own;
 
     if (auto const empty = db.execute("DELETE FROM settings", "settings"); !empty) return empty;
-    put = db.prepare("INSERT INTO settings (name, value) VALUES (?, ?)");
-    if (!put) return fail(put.error());
     for (auto const& [name, value] : state.settings) {
-        if (auto const done = run_with(*put, name, value); !done) return done;
+        if (auto const done = db.run("INSERT INTO settings (name, value) VALUES (?, ?)", name, value); !done)
+            return done;
     }
 
     if (auto const empty = db.execute("DELETE FROM registries", "registries"); !empty) return empty;
-    put = db.prepare("INSERT INTO registries (place, registry) VALUES (?, ?)");
-    if (!put) return fail(put.error());
     for (std::size_t i = 0; i < state.registries.size(); ++i) {
-        if (auto const done = run_with(*put, i, state.registries[i]); !done) return done;
+        auto const done = db.run("INSERT INTO registries (place, registry) VALUES (?, ?)", i, state.registries[i]);
+        if (!done) return done;
     }
     return {};
 }
 
 /// SQLite does not write a page again whose rows are as they were, and that is most of a large state.
 [[nodiscard]] inline result<void> write_peers(sqlite_connection& db, stored_state const& state) {
-    auto put =
-        db.prepare("INSERT INTO peers (id, record, sources, last_endpoint, last_heard_ms, name, found_by)"
-                   " VALUES (?1, ?2, ?3, nullif(?4, ''), ?5, ?6, ?7) ON CONFLICT (id) DO UPDATE SET record = ?2,"
-                   " sources = ?3, last_endpoint = nullif(?4, ''), last_heard_ms = ?5, name = ?6, found_by = ?7");
-    if (!put) return fail(put.error());
     std::unordered_set<node_id> present;
     present.reserve(state.peers.size());
     for (stored_peer const& peer : state.peers) {
         auto const record = wire::record_view::trusted(peer.record);
         present.insert(record.id());
         std::string const where = peer.last_endpoint ? peer.last_endpoint.to_string() : std::string{};
-        auto const done = run_with(*put, record.id().bytes, peer.record, peer.sources.bits(), where, peer.last_heard_ms,
-                                   record.name(), peer.sources.to_string());
+        auto const done =
+            db.run("INSERT INTO peers (id, record, sources, last_endpoint, last_heard_ms, name, found_by)"
+                   " VALUES (?1, ?2, ?3, nullif(?4, ''), ?5, ?6, ?7) ON CONFLICT (id) DO UPDATE SET record = ?2,"
+                   " sources = ?3, last_endpoint = nullif(?4, ''), last_heard_ms = ?5, name = ?6, found_by = ?7",
+                   record.id().bytes, peer.record, peer.sources.bits(), where, peer.last_heard_ms, record.name(),
+                   peer.sources.to_string());
         if (!done) return done;
     }
     std::vector<node_id> gone;
@@ -99,10 +95,8 @@ namespace detail {
         return {};
     });
     if (!looked) return looked;
-    auto take = db.prepare("DELETE FROM peers WHERE id = ?");
-    if (!take) return fail(take.error());
     for (node_id const& id : gone) {
-        if (auto const done = run_with(*take, id.bytes); !done) return done;
+        if (auto const done = db.run("DELETE FROM peers WHERE id = ?", id.bytes); !done) return done;
     }
     return {};
 }
