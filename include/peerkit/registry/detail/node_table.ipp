@@ -144,10 +144,7 @@ PEERKIT_DECL result<void> node_table::apply(change_page&& page, time_point now) 
 }
 
 PEERKIT_DECL result<void> node_table::restore(saved_state&& saved, moment const& at) {
-    epoch_ = saved.epoch;
-    rows_.clear(), versions_.clear(), names_.clear(), removed_.clear(), removed_ids_.clear(), removed_names_.clear(),
-        refused_.clear();
-    version_ = hash_ = 0;
+    *this = node_table{caps_, saved.epoch};
     change_page page{.epoch = saved.epoch, .to = saved.version};
     page.rows = std::move(saved.rows);
     auto const by_version = [](auto const& a, auto const& b) { return a.version < b.version; };

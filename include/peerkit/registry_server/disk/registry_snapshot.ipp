@@ -3,6 +3,7 @@
 #ifndef PEERKIT_REGISTRY_SERVER_DISK_REGISTRY_SNAPSHOT_IPP
 #define PEERKIT_REGISTRY_SERVER_DISK_REGISTRY_SNAPSHOT_IPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/registry_server/disk/registry_snapshot.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -74,12 +75,9 @@ PEERKIT_DECL std::pair<std::string, std::string> split_path(std::string const& p
 [[nodiscard]] inline std::uint64_t snapshot_number(std::string_view name) noexcept {
     constexpr std::string_view before = "registry-", after = ".sqlite";
     if (name.size() > 40 || !name.starts_with(before) || !name.ends_with(after)) return 0;
-    std::uint64_t number = 0;
-    for (char const c : name.substr(before.size(), name.size() - before.size() - after.size())) {
-        if (c < '0' || c > '9' || number > 100'000'000'000'000'000) return 0;
-        number = number * 10 + static_cast<unsigned>(c - '0');
-    }
-    return number;
+    std::string_view const digits = name.substr(before.size(), name.size() - before.size() - after.size());
+    std::uint64_t const number = peerkit::detail::parse_decimal(digits).value_or(0);
+    return number / 10 <= 100'000'000'000'000'000 ? number : 0;
 }
 
 [[nodiscard]] inline std::string snapshot_name(std::uint64_t number) {
