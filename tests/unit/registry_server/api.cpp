@@ -105,6 +105,12 @@ struct desk {
         CHECK_FALSE(answer.error->message.empty());
         return answer.error->code;
     }
+    /// Whether the metrics show `count` responses to registrations with that status.
+    bool has_counted_registrations(unsigned status, unsigned count) {
+        std::string const line = R"(responses_total{route="/api/register",status=")" + std::to_string(status) +
+                                 R"("} )" + std::to_string(count) + "\n";
+        return get("/metrics").body.find(line) != std::string::npos;
+    }
     /// Registers node `n` as a client does, challenge and all.
     registry::lease_id register_node(unsigned n, std::string const& domain = "example.test") {
         registry::registration asked = asked_of(n);
@@ -263,8 +269,8 @@ TEST_CASE("what is no registration is refused with a code, counted, and changes 
     CHECK(d.out.requests.empty());
     CHECK(d.logic.counters().refusals(registry_error::malformed) == 4);
     CHECK(d.logic.counters().refusals(registry_error::too_large) == 1);
-    CHECK(d.api.counts().of(0, 400) == 5);
-    CHECK(d.api.counts().of(0, 413) == 1);
+    CHECK(d.has_counted_registrations(400, 5));
+    CHECK(d.has_counted_registrations(413, 1));
 }
 
 TEST_CASE("a route that is not there and a method it does not take are told apart") {
@@ -632,7 +638,7 @@ TEST_CASE("a write that waits for the root is answered when the root has") {
     CHECK(d.read(api_answer).status == "registered");
     auto const refused = d.api.respond(peerkit::fail(registry_error::name_taken, 0, "node_name"), d.at);
     CHECK(d.code(refused, 409) == "name_taken");
-    CHECK(d.api.counts().of(0, 200) == 1);
+    CHECK(d.has_counted_registrations(200, 1));
 }
 
 TEST_CASE("a source that asks too much is told how long to wait") {

@@ -5,6 +5,7 @@
 #include "support/allocations.hpp"
 #include "support/registrants.hpp"
 #include "support/registry_disk.hpp"
+#include "support/registry_table.hpp"
 
 #include <doctest/doctest.h>
 
@@ -211,7 +212,7 @@ TEST_CASE("a source may have no more nodes through replicas than it may have her
             if (auto const* const fetch = std::get_if<fetch_changes>(&request)) {
                 auto const page = s.logic.changes(fetch->cursor, s.east, s.at.now);
                 REQUIRE(page);
-                REQUIRE(east.logic.on_page(fetch->number, page->to_page(), east.at, east.out));
+                REQUIRE(east.logic.on_page(fetch->number, to_page(*page), east.at, east.out));
             } else if (auto const* const forward = std::get_if<forward_write>(&request)) {
                 auto const answer = s.logic.register_node(registration{std::get<registration>(forward->write.what)},
                                                           s.east, s.at, s.out);

@@ -6,6 +6,7 @@
 
 #include <peerkit/core/rng.hpp>
 #include <peerkit/registry_server/api.hpp>
+#include <support/registry_table.hpp>
 #include <support/signed_rows.hpp>
 
 #include <chrono>
@@ -115,7 +116,7 @@ TEST_CASE("as many heartbeats as a replica hands on at once are taken by a root"
     auto const asked = std::get<registry::fetch_changes>(out.requests.at(0));
     auto const all = table.read({}, 1'000, 1U << 24U);
     REQUIRE(all);
-    REQUIRE(west.on_page(asked.number, all->to_page(), table, d.at, out, rng, count, [](auto const&) { return true; }));
+    REQUIRE(west.on_page(asked.number, to_page(*all), table, d.at, out, rng, count, [](auto const&) { return true; }));
     table.for_each([&](registry::node_row const& row) { CHECK(west.beat({row.id, row.lease}, table, count)); });
     out.clear();
     west.poll(table, d.at, out);
