@@ -6,6 +6,7 @@
 #include <peerkit/registry_server/disk/registry_database.hpp>
 
 #include <support/measure.hpp>
+#include <support/registrants.hpp>
 #include <support/synthetic_members.hpp>
 
 #include <benchmark/benchmark.h>
@@ -144,7 +145,7 @@ void registry_requests(benchmark::State& state) {
         for (std::size_t n = 0; n < nodes; ++n) {
             read(answers[n], 401);
             auto const proven =
-                registry::answer_challenge(all[n].asked, said.challenge.value(), all[n].who, synthetic::network());
+                tests::answer_challenge(all[n].asked, said.challenge.value(), all[n].who, synthetic::network());
             synthetic::require(proven.has_value(), "no proof");
             all[n].second = to_json(all[n].asked);
         }
