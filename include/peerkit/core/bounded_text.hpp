@@ -26,8 +26,6 @@ class bounded_text {
     static_assert(Max <= 255);
 
 public:
-    static constexpr std::size_t max_size = Max;
-
     /// Creates an empty text.
     constexpr bounded_text() noexcept = default;
 

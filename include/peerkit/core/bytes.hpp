@@ -253,12 +253,6 @@ public:
         u8(static_cast<std::uint8_t>(from.size()));
         bytes(from);
     }
-    /// Removes everything written after `position` and clears a failure. Does not move forward: a later position
-    /// changes nothing.
-    constexpr void rewind(std::size_t position) noexcept {
-        if (position < position_) position_ = position;
-        failed_ = false;
-    }
 
 private:
     byte_span bytes_;

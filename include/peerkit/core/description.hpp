@@ -150,8 +150,6 @@ struct description {
     [[nodiscard]] PEERKIT_DECL std::optional<std::string_view> label_value(std::string_view key) const noexcept;
     /// Returns whether the node has that role.
     [[nodiscard]] PEERKIT_DECL bool has_role(std::string_view role) const noexcept;
-    /// Returns whether the node has that capability.
-    [[nodiscard]] PEERKIT_DECL bool has_capability(std::string_view capability) const noexcept;
     /// Returns the service with that name, or null. The pointer is valid until `services` changes.
     [[nodiscard]] PEERKIT_DECL service const* find_service(std::string_view service_name) const noexcept;
 };

@@ -34,42 +34,16 @@ PEERKIT_BEGIN_NAMESPACE
 /// `not_found`
 [[nodiscard]] PEERKIT_DECL result<void> erase_label(description& d, std::string_view key);
 
-/// Adds a role. Does nothing if the description has it already.
-/// @par Errors
-/// Those of `check_name`; `too_long` if there are `limits::roles` roles already. An error changes nothing.
-[[nodiscard]] PEERKIT_DECL result<void> add_role(description& d, std::string_view role);
-/// Removes a role.
-/// @par Errors
-/// `not_found`
-[[nodiscard]] PEERKIT_DECL result<void> erase_role(description& d, std::string_view role);
-/// Adds a capability. Does nothing if the description has it already.
-/// @par Errors
-/// Those of `check_name`; `too_long` if there are `limits::capabilities` capabilities already. An error changes
-/// nothing.
-[[nodiscard]] PEERKIT_DECL result<void> add_capability(description& d, std::string_view capability);
-/// Removes a capability.
-/// @par Errors
-/// `not_found`
-[[nodiscard]] PEERKIT_DECL result<void> erase_capability(description& d, std::string_view capability);
-
 /// Adds a service, or replaces the one with the same name.
 /// @par Errors
 /// Those of `check_name` and `check_text`; `too_long` if there are `limits::services` services already. An error
 /// changes nothing.
 [[nodiscard]] PEERKIT_DECL result<void> upsert_service(description& d, service entry);
-/// Removes the service with that name.
-/// @par Errors
-/// `not_found`
-[[nodiscard]] PEERKIT_DECL result<void> erase_service(description& d, std::string_view name);
 /// Sets the health of the service with that name.
 /// @par Errors
 /// `not_found`
 [[nodiscard]] PEERKIT_DECL result<void> set_service_health(description& d, std::string_view name,
                                                            service_health health);
-/// Sets the free text of the service with that name.
-/// @par Errors
-/// Those of `check_text`; `not_found`. An error changes nothing.
-[[nodiscard]] PEERKIT_DECL result<void> set_service_info(description& d, std::string_view name, std::string_view info);
 
 PEERKIT_END_NAMESPACE
 

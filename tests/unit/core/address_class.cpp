@@ -79,7 +79,7 @@ TEST_CASE("an address has the class of its range, to the last address of it") {
              row{"::ffff:10.0.0.1", private_use, local},
          }) {
         CAPTURE(r.text);
-        CHECK(to_string(classify(at(r.text))) == to_string(r.expected));
+        CHECK(classify(at(r.text)) == r.expected);
         CHECK(kind_of(at(r.text)) == r.kind);
     }
     CHECK(classify(ip_address{}) == unusable);
@@ -98,15 +98,6 @@ TEST_CASE("an address that no single node can have cannot be reached") {
         CAPTURE(text);
         CHECK(can_be_reached(at(text)));
     }
-}
-
-TEST_CASE("every class has a name of its own") {
-    std::set<std::string_view> names;
-    for (unsigned i = 0; i <= static_cast<unsigned>(address_class::unusable); ++i)
-        names.insert(to_string(static_cast<address_class>(i)));
-    CHECK(names.size() == static_cast<unsigned>(address_class::unusable) + 1);
-    CHECK(names.count("unknown") == 0);
-    CHECK(to_string(static_cast<address_class>(99)) == "unknown");
 }
 
 TEST_CASE("a prefix contains what shares its leading bits, and no other family") {

@@ -21,7 +21,6 @@ namespace {
 static_assert(std::is_trivially_copyable_v<bounded_text<63>>);
 static_assert(std::is_nothrow_default_constructible_v<bounded_text<63>>);
 static_assert(sizeof(bounded_text<63>) == 64, "one byte more than the text");
-static_assert(bounded_text<31>::max_size == 31);
 static_assert((*bounded_text<5>::from("hello")).view() == "hello", "usable in constant expressions");
 static_assert(!bounded_text<4>::from("hello").has_value());
 static_assert(bounded_text<3>::cut("abcd") == bounded_text<3>::cut("abc"));

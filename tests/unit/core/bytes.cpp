@@ -261,7 +261,7 @@ TEST_CASE("short bytes hold up to 255 bytes and no more") {
     CHECK(static_cast<bool>(out));
     CHECK(out.position() == 256);
     CHECK(buffer[0] == std::byte{255});
-    out.rewind(0);
+    out = byte_writer{buffer};
     out.short_bytes(data);
     CHECK(!out);
     CHECK(out.position() == 0);
@@ -280,38 +280,6 @@ TEST_CASE("claimed room is the caller's to fill and counts as written") {
     CHECK(peerkit::equal(out.written(), bytes_of(1, 7, 8, 9)));
     CHECK(out.claim(0).empty());
     CHECK(static_cast<bool>(out));
-}
-
-TEST_CASE("rewinding forgets what came after and any failure") {
-    std::array<std::byte, 4> buffer{};
-    byte_writer out{buffer};
-    out.u16(0x0102);
-    std::size_t const mark = out.position();
-    out.u8(3);
-    out.u64(4);
-    CHECK(!out);
-    out.rewind(mark);
-    CHECK(static_cast<bool>(out));
-    CHECK(out.position() == 2);
-    CHECK(out.remaining() == 2);
-    out.u16(0x0506);
-    CHECK(peerkit::equal(out.written(), bytes_of(1, 2, 5, 6)));
-    out.rewind(0);
-    CHECK(out.written().empty());
-}
-
-TEST_CASE("rewinding to a place not yet reached moves nothing, so the writer still cannot overrun") {
-    std::array<std::byte, 4> buffer{};
-    for (std::size_t const beyond : {std::size_t{2}, std::size_t{4}, std::size_t{5}, ~std::size_t{0}}) {
-        byte_writer out{buffer};
-        out.u8(1);
-        out.rewind(beyond);
-        CHECK(out.position() == 1);
-        CHECK(out.remaining() == 3);
-        CHECK(out.written().size() == 1);
-        out.u32(7);
-        CHECK(!out);
-    }
 }
 
 TEST_CASE("any mix of reads agrees with a naive reader, on any input") {

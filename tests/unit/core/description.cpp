@@ -334,11 +334,8 @@ TEST_CASE("a service is looked up by its name, and its health has a word") {
     CHECK(to_string(service_health::critical) == "critical");
 }
 
-TEST_CASE("a label is looked up by its key, a role and a capability by its name") {
+TEST_CASE("a label is looked up by its key, and a role by its name") {
     description d = valid();
-    d.capabilities = {"gpu"};
-    CHECK(d.has_capability("gpu"));
-    CHECK(!d.has_capability("gp"));
     d.labels = {{"zone", "a"}, {"empty", ""}};
     d.roles = {"worker"};
     CHECK(d.label_value("zone") == "a");

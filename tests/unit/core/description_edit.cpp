@@ -63,49 +63,13 @@ TEST_CASE("a label that cannot be is refused and named") {
     CHECK(set_label(d, "zone", "there is room for what is there"));
 }
 
-TEST_CASE("roles and capabilities are added once and taken away") {
-    description d = sample();
-    CHECK(add_role(d, "coordinator"));
-    CHECK(add_role(d, "worker"));
-    CHECK(d.roles == std::vector<std::string>{"worker", "coordinator"});
-    CHECK(erase_role(d, "worker"));
-    CHECK(d.roles == std::vector<std::string>{"coordinator"});
-    CHECK(add_capability(d, "ssd"));
-    CHECK(add_capability(d, "gpu"));
-    CHECK(d.capabilities == std::vector<std::string>{"gpu", "ssd"});
-    CHECK(erase_capability(d, "gpu"));
-    CHECK(d.capabilities == std::vector<std::string>{"ssd"});
-}
-
-TEST_CASE("roles and capabilities that cannot be are refused and named") {
-    check_refused(sample(), [](description& d) { return add_role(d, "a b"); }, core_error::bad_character, 1, "role");
-    check_refused(sample(), [](description& d) { return erase_role(d, "gpu"); }, core_error::not_found, 0, "role");
-    check_refused(sample(), [](description& d) { return add_capability(d, ""); }, core_error::empty, 0, "capability");
-    check_refused(
-        sample(), [](description& d) { return erase_capability(d, "worker"); }, core_error::not_found, 0, "capability");
-    description d = sample();
-    while (d.roles.size() < limits::roles) REQUIRE(add_role(d, "r" + std::to_string(d.roles.size())));
-    while (d.capabilities.size() < limits::capabilities)
-        REQUIRE(add_capability(d, "c" + std::to_string(d.capabilities.size())));
-    check_refused(
-        d, [](description& e) { return add_role(e, "more"); }, core_error::too_long, limits::roles + 1, "roles");
-    check_refused(
-        d, [](description& e) { return add_capability(e, "more"); }, core_error::too_long, limits::capabilities + 1,
-        "capabilities");
-    CHECK(add_role(d, "worker"));
-    CHECK(add_capability(d, "gpu"));
-}
-
-TEST_CASE("a service is added, replaced, changed and taken away") {
+TEST_CASE("a service is added, replaced and changed") {
     description d = sample();
     CHECK(upsert_service(d, {"http", 80, ""}));
     CHECK(upsert_service(d, {"sql", 5433, "replica", service_health::warning}));
     CHECK(d.services == std::vector<service>{{"sql", 5433, "replica", service_health::warning}, {"http", 80, ""}});
     CHECK(set_service_health(d, "http", service_health::passing));
-    CHECK(set_service_info(d, "http", "v2"));
-    CHECK(*d.find_service("http") == service{"http", 80, "v2", service_health::passing});
-    CHECK(erase_service(d, "sql"));
-    CHECK(d.services.size() == 1);
+    CHECK(*d.find_service("http") == service{"http", 80, "", service_health::passing});
 }
 
 TEST_CASE("a service that cannot be is refused and named") {
@@ -116,16 +80,8 @@ TEST_CASE("a service that cannot be is refused and named") {
         sample(), [](description& d) { return upsert_service(d, {"s", 1, "\x01"}); }, core_error::bad_character, 0,
         "service info");
     check_refused(
-        sample(), [](description& d) { return set_service_info(d, "sql", "\x01"); }, core_error::bad_character, 0,
-        "service info");
-    check_refused(
-        sample(), [](description& d) { return set_service_info(d, "s", "x"); }, core_error::not_found, 0,
-        "service name");
-    check_refused(
         sample(), [](description& d) { return set_service_health(d, "s", service_health::passing); },
         core_error::not_found, 0, "service name");
-    check_refused(
-        sample(), [](description& d) { return erase_service(d, "s"); }, core_error::not_found, 0, "service name");
     description d = sample();
     while (d.services.size() < limits::services)
         REQUIRE(upsert_service(d, {"s" + std::to_string(d.services.size()), 1, ""}));

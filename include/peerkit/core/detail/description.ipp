@@ -17,10 +17,6 @@ PEERKIT_DECL bool description::has_role(std::string_view role) const noexcept {
     return std::find(roles.begin(), roles.end(), role) != roles.end();
 }
 
-PEERKIT_DECL bool description::has_capability(std::string_view capability) const noexcept {
-    return std::find(capabilities.begin(), capabilities.end(), capability) != capabilities.end();
-}
-
 PEERKIT_DECL service const* description::find_service(std::string_view service_name) const noexcept {
     for (auto const& s : services) {
         if (s.name == service_name) return &s;

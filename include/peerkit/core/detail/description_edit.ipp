@@ -16,32 +16,6 @@ template <typename Entry>
     while (i < in.size() && in[i].*name != wanted) ++i;
     return i;
 }
-template <typename Entry>
-[[nodiscard]] result<void> erase_named(std::vector<Entry>& from, std::string Entry::* name, std::string_view wanted,
-                                       char const* field) {
-    std::size_t const at = index_named(from, name, wanted);
-    if (at == from.size()) return fail(core_error::not_found, 0, field);
-    from.erase(from.begin() + static_cast<std::ptrdiff_t>(at));
-    return {};
-}
-
-/// Adds a name to a set of names.
-[[nodiscard]] inline result<void> add_name(std::vector<std::string>& to, std::string_view name, std::size_t longest,
-                                           std::size_t most, char const* one, char const* list) {
-    if (auto ok = check_name(name, longest, one); !ok) return ok;
-    if (std::find(to.begin(), to.end(), name) != to.end()) return {};
-    if (to.size() >= most) return fail(core_error::too_long, to.size() + 1, list);
-    to.emplace_back(name);
-    return {};
-}
-
-[[nodiscard]] inline result<void> remove_name(std::vector<std::string>& from, std::string_view name,
-                                              char const* field) {
-    auto const found = std::find(from.begin(), from.end(), name);
-    if (found == from.end()) return fail(core_error::not_found, 0, field);
-    from.erase(found);
-    return {};
-}
 
 } // namespace detail
 
@@ -59,24 +33,10 @@ PEERKIT_DECL result<void> set_label(description& d, std::string_view key, std::s
 }
 
 PEERKIT_DECL result<void> erase_label(description& d, std::string_view key) {
-    return detail::erase_named(d.labels, &label::key, key, "label key");
-}
-
-PEERKIT_DECL result<void> add_role(description& d, std::string_view role) {
-    return detail::add_name(d.roles, role, limits::role, limits::roles, "role", "roles");
-}
-
-PEERKIT_DECL result<void> erase_role(description& d, std::string_view role) {
-    return detail::remove_name(d.roles, role, "role");
-}
-
-PEERKIT_DECL result<void> add_capability(description& d, std::string_view capability) {
-    return detail::add_name(d.capabilities, capability, limits::capability, limits::capabilities, "capability",
-                            "capabilities");
-}
-
-PEERKIT_DECL result<void> erase_capability(description& d, std::string_view capability) {
-    return detail::remove_name(d.capabilities, capability, "capability");
+    std::size_t const at = detail::index_named(d.labels, &label::key, key);
+    if (at == d.labels.size()) return fail(core_error::not_found, 0, "label key");
+    d.labels.erase(d.labels.begin() + static_cast<std::ptrdiff_t>(at));
+    return {};
 }
 
 PEERKIT_DECL result<void> upsert_service(description& d, service entry) {
@@ -92,22 +52,10 @@ PEERKIT_DECL result<void> upsert_service(description& d, service entry) {
     return {};
 }
 
-PEERKIT_DECL result<void> erase_service(description& d, std::string_view name) {
-    return detail::erase_named(d.services, &service::name, name, "service name");
-}
-
 PEERKIT_DECL result<void> set_service_health(description& d, std::string_view name, service_health health) {
     std::size_t const at = detail::index_named(d.services, &service::name, name);
     if (at == d.services.size()) return fail(core_error::not_found, 0, "service name");
     d.services[at].health = health;
-    return {};
-}
-
-PEERKIT_DECL result<void> set_service_info(description& d, std::string_view name, std::string_view info) {
-    if (auto ok = check_text(info, limits::service_info, "service info"); !ok) return ok;
-    std::size_t const at = detail::index_named(d.services, &service::name, name);
-    if (at == d.services.size()) return fail(core_error::not_found, 0, "service name");
-    d.services[at].info = info;
     return {};
 }
 

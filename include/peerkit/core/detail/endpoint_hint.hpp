@@ -25,9 +25,6 @@ inline constexpr char const* endpoint_forms = "write host:port, an IPv4 address,
 }
 /// "write host:port, as in db1:9100" if `right` is an endpoint.
 [[nodiscard]] PEERKIT_DECL std::string as_in(std::string const& right);
-/// "[2001:db8::7]:9100" for "2001:db8::7:9100"; empty if the text is not an IPv6 address followed by a port.
-[[nodiscard]] PEERKIT_DECL std::string with_brackets(std::string_view text);
-
 /// A warning for an IPv6 address such as "2001:db8::7:9100", whose last number may be meant as a port; otherwise empty.
 [[nodiscard]] PEERKIT_DECL std::string doubt_about_port(std::string_view text);
 

@@ -20,7 +20,8 @@ PEERKIT_DECL std::string as_in(std::string const& right) {
     return std::string{url.substr(url.rfind('@') + 1)};
 }
 
-PEERKIT_DECL std::string with_brackets(std::string_view text) {
+/// "[2001:db8::7]:9100" for "2001:db8::7:9100"; empty if the text is not an IPv6 address followed by a port.
+[[nodiscard]] inline std::string with_brackets(std::string_view text) {
     std::size_t const colon = text.rfind(':');
     if (colon == std::string_view::npos || !is_number(text.substr(colon + 1))) return {};
     std::string_view const address = text.substr(0, colon);

@@ -34,8 +34,6 @@ public:
             entry.version = same ? held->version : next();
         }
     }
-    /// The highest number given so far.
-    [[nodiscard]] constexpr std::uint32_t last() const noexcept { return last_; }
 
 private:
     [[nodiscard]] constexpr std::uint32_t next() noexcept {

@@ -29,7 +29,7 @@ TEST_CASE("only what changes gets a new version, whatever part of it does") {
     service_versions versions{1};
     list before{{"a", 1, "x"}, {"b", 2, "y"}};
     versions.number({}, before);
-    CHECK(versions.last() == 2);
+    CHECK(before[1].version == 2);
     auto const changed = [&](service entry) {
         list now{before[0], std::move(entry)};
         now[0].version = 77; // what the host writes there is not looked at
