@@ -9,13 +9,11 @@
 #include <peerkit/http/any_http_client.hpp>
 #include <peerkit/io/any_resolver.hpp>
 #include <peerkit/io/cancellation.hpp>
-#include <peerkit/io/detail/braced.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 
 #include <chrono>
-#include <concepts>
 #include <memory>
 #include <optional>
 #include <string>
@@ -103,41 +101,14 @@ struct check_result {
                                                                    std::chrono::milliseconds timeout,
                                                                    any_resolver& names);
 
-/// @cond
-template <>
-struct detail::braced<https_check> {
-    std::string const& url = defaults<https_check>().url;
-    std::string const& ca_file = defaults<https_check>().ca_file;
-    std::string const& cert_file = defaults<https_check>().cert_file;
-    std::string const& key_file = defaults<https_check>().key_file;
-    std::string const& server_name = defaults<https_check>().server_name;
-
-    operator https_check() const { return {url, ca_file, cert_file, key_file, server_name}; }
-};
-/// @endcond
-
 namespace detail {
+/// Carries out a check over https once, in the same way.
+/// @param client must outlive the coroutine
 [[nodiscard]] PEERKIT_DECL asio::awaitable<check_result> run_https_check(std::shared_ptr<stop_state> stop,
                                                                          https_check what,
                                                                          std::chrono::milliseconds timeout,
                                                                          any_http_client& client);
 } // namespace detail
-
-/// Carries out a check over https once, in the same way.
-/// @param client must outlive the coroutine
-template <std::convertible_to<https_check> Check = detail::braced<https_check>>
-[[nodiscard]] asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, Check what,
-                                                      std::chrono::milliseconds timeout, any_http_client& client) {
-    return detail::run_https_check(std::move(stop), std::move(what), timeout, client);
-}
-/// @cond
-[[nodiscard]] inline asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop,
-                                                             detail::enclosed<https_check> what,
-                                                             std::chrono::milliseconds timeout,
-                                                             any_http_client& client) {
-    return run_check(std::move(stop), std::move(what.value), timeout, client);
-}
-/// @endcond
 
 } // namespace net
 PEERKIT_END_NAMESPACE

@@ -47,6 +47,15 @@ using tcp = asio::ip::tcp;
 
 namespace {
 
+struct agreeing_client {
+    static peerkit::net::http_answer request(std::shared_ptr<peerkit::net::stop_state> /*stop*/,
+                                             peerkit::discovery::http_request /*sent*/) {
+        peerkit::discovery::http_reply reply;
+        reply.status = 200;
+        co_return reply;
+    }
+};
+
 /// A port on loopback that accepts connections and is silent.
 struct listener {
     asio::io_context loop;
@@ -204,6 +213,15 @@ TEST_CASE("a pid file that is missing or holds no process id fails") {
         CHECK(found.health == service_health::critical);
         CHECK(*found.why == discovery_error::other_document);
     }
+}
+
+TEST_CASE("a check over https passes if its client gets the status 200") {
+    asio::io_context loop;
+    peerkit::net::any_http_client client{agreeing_client{}};
+    auto const stop = std::make_shared<peerkit::net::stop_state>();
+    check_result const found =
+        finish(loop, peerkit::net::detail::run_https_check(stop, {.url = "https://localhost/health"}, 1s, client));
+    CHECK(found.health == service_health::passing);
 }
 
 TEST_CASE("a check that cannot be carried out is refused with what is wrong") {

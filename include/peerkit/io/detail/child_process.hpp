@@ -7,7 +7,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/io/cancellation.hpp>
-#include <peerkit/io/detail/child_input.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/sys/async.hpp>
 #include <peerkit/sys/descriptor.hpp>
@@ -48,6 +47,12 @@ public:
 private:
     std::mutex mutex_;
     std::vector<sys::process_id> ids_;
+};
+
+/// What a program gets from `run_command` in addition to its arguments.
+struct child_input {
+    std::string text{};                     ///< for its standard input, of any size; the program need not read it
+    std::vector<std::string> environment{}; ///< all variables, as "NAME=value"; empty: those of this process
 };
 
 /// The part of a child's standard input that did not fit into the pipe.

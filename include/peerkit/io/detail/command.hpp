@@ -8,8 +8,6 @@
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/io/cancellation.hpp>
-#include <peerkit/io/detail/braced.hpp>
-#include <peerkit/io/detail/child_input.hpp>
 #include <peerkit/io/detail/child_process.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/detail/tasks.hpp>
@@ -20,7 +18,6 @@
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 #include <asio/buffer.hpp>
-#include <asio/co_spawn.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
 #include <asio/write.hpp>
@@ -145,16 +142,36 @@ inline void set_variables(child_input& input, std::vector<std::string> const& va
     }
 }
 
+} // namespace detail
+
+/// Runs a program, waits until it has ended, and returns its exit status and output. The program is found through PATH
+/// and runs without a shell. Of its standard error the first 4 KiB are returned.
+///
+/// On Windows the program has to be an `.exe` or `.com` file. Run a batch file as `cmd /c file`, and mind that `cmd`
+/// interprets its arguments.
+///
+/// The program and all that it has started are killed after `request.timeout`, when it prints more than
+/// `request.max_bytes`, and when `stop` is stopped. Run the coroutine on `executor`.
+/// @param input the text for its standard input, and its environment
+/// @par Example
+/// @code
+/// discovery::run_command request{.argv = {"hostname", "-I"}, .timeout = 2s};
+/// auto done = co_await net::run_command(executor, stop, std::move(request));
+/// if (done && done->status == 0) log(done->output);
+/// @endcode
+/// @par Errors
+/// Of `discovery::discovery_error`: `unavailable` (position: errno; ENOENT: no such program; ECANCELED: stopped);
+/// `timed_out`; `too_large`; `bad_option` if `argv` is empty
 template <std::convertible_to<asio::any_io_executor> Executor>
-[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_child(Executor executor,
-                                                                         std::shared_ptr<stop_state> stop,
-                                                                         discovery::run_command request,
-                                                                         child_input input) {
+[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(Executor executor,
+                                                                           std::shared_ptr<stop_state> stop,
+                                                                           discovery::run_command request,
+                                                                           child_input input) {
     using discovery::discovery_error;
     constexpr std::size_t diagnostics_kept = std::size_t{4} << 10U;
 
     if (stop->stopped()) co_return fail(discovery_error::unavailable, ECANCELED, "command");
-    set_variables(input, request.variables);
+    detail::set_variables(input, request.variables);
     auto child = child_process::start(std::move(request.argv), std::move(input));
     if (!child) co_return fail(child.error());
 
@@ -195,77 +212,14 @@ template <std::convertible_to<asio::any_io_executor> Executor>
     if (!status) co_return fail(status.error());
     co_return discovery::command_exit{*status, output->take_text(), diagnostics->take_text()};
 }
-
-} // namespace detail
-
-/// @cond
-template <>
-struct detail::braced<discovery::run_command> {
-    std::vector<std::string> const& argv = defaults<discovery::run_command>().argv;
-    duration timeout = defaults<discovery::run_command>().timeout;
-    std::size_t max_bytes = defaults<discovery::run_command>().max_bytes;
-    std::vector<std::string> const& variables = defaults<discovery::run_command>().variables;
-
-    operator discovery::run_command() const { return {argv, timeout, max_bytes, variables}; }
-};
-template <>
-struct detail::braced<child_input> {
-    std::string const& text = defaults<child_input>().text;
-    std::vector<std::string> const& environment = defaults<child_input>().environment;
-
-    operator child_input() const { return {text, environment}; }
-};
-/// @endcond
-
-/// Runs a program, waits until it has ended, and returns its exit status and output. The program is found through PATH
-/// and runs without a shell. Of its standard error the first 4 KiB are returned.
-///
-/// On Windows the program has to be an `.exe` or `.com` file. Run a batch file as `cmd /c file`, and mind that `cmd`
-/// interprets its arguments.
-///
-/// The program and all that it has started are killed after `request.timeout`, when it prints more than
-/// `request.max_bytes`, and when `stop` is stopped. Run the coroutine on `executor`.
-/// @param input the text for its standard input, and its environment; by default no text, and that of this process
-/// @par Example
-/// @code
-/// discovery::run_command request{.argv = {"hostname", "-I"}, .timeout = 2s};
-/// auto done = co_await net::run_command(executor, stop, std::move(request));
-/// if (done && done->status == 0) log(done->output);
-/// @endcode
-/// @par Errors
-/// Of `discovery::discovery_error`: `unavailable` (position: errno; ENOENT: no such program; ECANCELED: stopped);
-/// `timed_out`; `too_large`; `bad_option` if `argv` is empty
-template <std::convertible_to<asio::any_io_executor> Executor,
-          std::convertible_to<discovery::run_command> Request = detail::braced<discovery::run_command>,
-          std::convertible_to<child_input> Input = detail::braced<child_input>>
-[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(Executor executor,
-                                                                           std::shared_ptr<stop_state> stop,
-                                                                           Request request, Input input = {}) {
-    return detail::run_child(std::move(executor), std::move(stop), std::move(request), std::move(input));
-}
-/// @cond
-template <std::convertible_to<asio::any_io_executor> Executor,
-          std::convertible_to<child_input> Input = detail::braced<child_input>>
-[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(
-    Executor executor, std::shared_ptr<stop_state> stop, detail::enclosed<discovery::run_command> request,
-    Input input = {}) {
-    return detail::run_child(std::move(executor), std::move(stop), std::move(request.value), std::move(input));
-}
-template <std::convertible_to<asio::any_io_executor> Executor,
-          std::convertible_to<discovery::run_command> Request = detail::braced<discovery::run_command>>
-[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(Executor executor,
-                                                                           std::shared_ptr<stop_state> stop,
-                                                                           Request request,
-                                                                           detail::enclosed<child_input> input) {
-    return detail::run_child(std::move(executor), std::move(stop), std::move(request), std::move(input.value));
-}
+/// The same without text for the standard input, and with the environment of this process.
+// Not a default argument: g++ 12 would destroy it twice in a `co_await` expression (see io/detail/braced.hpp).
 template <std::convertible_to<asio::any_io_executor> Executor>
-[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(
-    Executor executor, std::shared_ptr<stop_state> stop, detail::enclosed<discovery::run_command> request,
-    detail::enclosed<child_input> input) {
-    return detail::run_child(std::move(executor), std::move(stop), std::move(request.value), std::move(input.value));
+[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(Executor executor,
+                                                                           std::shared_ptr<stop_state> stop,
+                                                                           discovery::run_command request) {
+    return run_command(std::move(executor), std::move(stop), std::move(request), child_input{});
 }
-/// @endcond
 
 /// Collects ended child processes that `run_command` has not started, and returns their number. Never blocks.
 ///

@@ -7,12 +7,9 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/io/detail/convert.hpp>
-#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/io/detail/system_resolver.hpp>
 #include <peerkit/io/detail/tasks.hpp>
 #include <peerkit/net/health_checks.hpp>
-
-#include <asio/co_spawn.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -265,7 +262,7 @@ PEERKIT_DECL asio::awaitable<void> health_checks::follow(std::shared_ptr<shared>
         one->schedule.begin(self->clock.now());
         check_result found;
         if (auto const* const https = std::get_if<https_check>(&one->what))
-            found = co_await run_check(one->stop, *https, one->how.timeout, one->client);
+            found = co_await detail::run_https_check(one->stop, *https, one->how.timeout, one->client);
         else
             found = co_await run_check(executor, one->stop, std::get<service_check>(one->what), one->how.timeout,
                                        self->names);

@@ -8,7 +8,6 @@
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/http/detail/http_exchange.hpp>
 #include <peerkit/http/detail/http_message.hpp>
-#include <peerkit/io/detail/child_process.hpp>
 #include <peerkit/io/detail/command.hpp>
 #include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/io/detail/system.hpp>

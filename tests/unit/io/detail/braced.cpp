@@ -6,13 +6,11 @@
 
 #include <peerkit/http/any_http_client.hpp>
 #include <peerkit/io/any_resolver.hpp>
-#include <peerkit/io/detail/command.hpp>
 #include <peerkit/io/detail/system_resolver.hpp>
 #include <peerkit/net/cares_resolver.hpp>
 #include <peerkit/net/http_client.hpp>
 #include <peerkit/net/key_change.hpp>
 #include <peerkit/net/partitioned_map.hpp>
-#include <peerkit/net/service_check.hpp>
 
 #include <doctest/doctest.h>
 
@@ -84,20 +82,11 @@ TEST_CASE_FIXTURE(awaiting, "braces in co_await: a key change") {
     CHECK(calls.use_count() == 2);
 }
 
-TEST_CASE_FIXTURE(awaiting, "braces in co_await: a command") {
-    std::vector<std::string> const argv{"cat"};
-    check_true([&]() -> asio::awaitable<bool> {
-        auto const ended = co_await net::run_command(a.executor(), stop, {.argv = argv}, {.text = text});
-        co_return ended.value().output == text;
-    });
-}
-
-TEST_CASE_FIXTURE(awaiting, "braces in co_await: an HTTP request and an HTTPS check") {
+TEST_CASE_FIXTURE(awaiting, "braces in co_await: an HTTP request") {
     net::any_http_client client{echo_client{}};
     check_true([&]() -> asio::awaitable<bool> {
         auto const reply = co_await client.request(stop, {.url = "u", .body = text});
-        auto const checked = co_await net::run_check(stop, {.url = "https://localhost/health"}, 1s, client);
-        co_return reply.value().body == 'u' + text&& checked.health == peerkit::service_health::passing;
+        co_return reply.value().body == 'u' + text;
     });
 }
 
@@ -126,35 +115,19 @@ TEST_CASE_FIXTURE(awaiting, "braces in co_await: a whole request or page") {
     });
 }
 
-TEST_CASE_FIXTURE(awaiting, "braces in co_await: a whole command or input") {
-    discovery::run_command const command{.argv = {"cat"}};
-    net::child_input const input{.text = text};
-    check_true([&]() -> asio::awaitable<bool> {
-        auto const neither = co_await net::run_command(a.executor(), stop, {command});
-        auto const first = co_await net::run_command(a.executor(), stop, {command}, input);
-        auto const second = co_await net::run_command(a.executor(), stop, command, {input});
-        auto const both = co_await net::run_command(a.executor(), stop, {command}, {input});
-        co_return neither.value().output.empty() &&
-            first.value().output == text&& second.value().output == text&& both.value().output == text;
-    });
-}
-
-TEST_CASE_FIXTURE(awaiting, "braces in co_await: a whole HTTP request, check, lookup or key change") {
+TEST_CASE_FIXTURE(awaiting, "braces in co_await: a whole HTTP request, lookup or key change") {
     for (node* member : {&b, &c}) member->set_key_operators({a.id()});
     net::any_http_client client{echo_client{}};
     net::any_resolver resolver{net::system_resolver{a.executor()}};
     discovery::http_request const request{.url = "u", .body = text};
-    net::https_check const check{.url = "https://localhost/health"};
     discovery::resolve_name const lookup{.host = "127.0.0.1"};
     bool has_progressed = false;
     net::key_change_options const options{.on_progress = [&](auto const& /*progress*/) { has_progressed = true; }};
     check_true([&]() -> asio::awaitable<bool> {
         auto const reply = co_await client.request(stop, {request});
-        auto const checked = co_await net::run_check(stop, {check}, 1s, client);
         auto const found = co_await resolver.resolve(stop, {lookup});
         auto const change = co_await net::change_network_key(a, {test_key(2), test_key(1)}, {options});
-        bool const passed = checked.health == peerkit::service_health::passing;
-        co_return reply.value().body.ends_with(text) && passed&& found.has_value() && change.has_value();
+        co_return reply.value().body.ends_with(text) && found.has_value() && change.has_value();
     });
     CHECK(has_progressed);
 }

@@ -1,10 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of the standard input and the environment of commands.
-#include <peerkit/io/detail/child_input.hpp>
+#include <peerkit/io/detail/command.hpp>
 
 #include "unit/net/support.hpp"
-
-#include <peerkit/io/detail/command.hpp>
 
 #include <doctest/doctest.h>
 
