@@ -19,7 +19,6 @@ ASIO_HAS_STD_COROUTINE for the whole program, as peerkit's CMake targets do"
 #include <asio/cancellation_state.hpp>
 #include <asio/error_code.hpp>
 #include <asio/redirect_error.hpp>
-#include <asio/steady_timer.hpp>
 #include <asio/this_coro.hpp>
 #include <asio/use_awaitable.hpp>
 #include <asio/wait_traits.hpp>

@@ -12,7 +12,6 @@
 #include <functional>
 #include <memory>
 #include <span>
-#include <type_traits>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE

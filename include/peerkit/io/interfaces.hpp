@@ -17,11 +17,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -41,13 +39,6 @@ struct interface_address {
 
     [[nodiscard]] friend bool operator==(interface_address const&, interface_address const&) noexcept = default;
 };
-
-/// Returns the address from which the system would send packets to `destination`; none if there is no route. Sends no
-/// packet.
-[[nodiscard]] PEERKIT_DECL ip_address outgoing_address(ip_address const& destination) noexcept;
-
-/// Returns the length of a network mask in bits; 0 if the mask has no address family.
-[[nodiscard]] PEERKIT_DECL std::uint8_t prefix_length(sockaddr const* mask, std::size_t size) noexcept;
 
 /// Returns all addresses of all interfaces that are up.
 /// @par Example

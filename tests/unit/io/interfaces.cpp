@@ -127,26 +127,6 @@ TEST_CASE("own subnets are those of running interfaces, without loopback, link-l
     CHECK(own_subnets(all, ip_family::v6) == std::vector<ip_prefix>{{parse("2001:db8::3"), 64}});
 }
 
-TEST_CASE("the length of a prefix is the number of leading ones in its mask") {
-    sockaddr_in v4{};
-    v4.sin_family = AF_INET;
-    for (auto const& [mask, length] : {std::pair{0xffffffffU, 32},
-                                       {0xffffff00U, 24},
-                                       {0xffc00000U, 10},
-                                       {0x80000000U, 1},
-                                       {0U, 0},
-                                       {0xff00ff00U, 8}}) {
-        v4.sin_addr.s_addr = htonl(mask);
-        CHECK(prefix_length(reinterpret_cast<sockaddr const*>(&v4), sizeof v4) == length);
-    }
-    sockaddr_in6 v6{};
-    v6.sin6_family = AF_INET6;
-    for (std::size_t i = 0; i < 7; ++i) v6.sin6_addr.s6_addr[i] = 0xff;
-    v6.sin6_addr.s6_addr[7] = 0xfe;
-    CHECK(prefix_length(reinterpret_cast<sockaddr const*>(&v6), sizeof v6) == 63);
-    CHECK(prefix_length(nullptr, 0) == 0);
-}
-
 TEST_CASE("addresses are classified by their range") {
     CHECK(kind_of(parse("10.0.0.1")) == address_kind::local);
     CHECK(kind_of(parse("fd00::1")) == address_kind::local);
@@ -176,6 +156,4 @@ TEST_CASE("the interfaces of this machine are listed, and something can be adver
     REQUIRE(got);
     CHECK_FALSE(got->empty());
     CHECK(got->size() <= peerkit::limits::addresses);
-    CHECK(outgoing_address(parse("127.0.0.1")).is_loopback());
-    CHECK_FALSE(outgoing_address(ip_address{}));
 }

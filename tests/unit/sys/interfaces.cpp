@@ -4,7 +4,9 @@
 
 #include <doctest/doctest.h>
 
+#include <cstddef>
 #include <string>
+#include <utility>
 
 using namespace peerkit;
 
@@ -19,6 +21,31 @@ TEST_CASE("the list has the loopback address, with its interface and its subnet"
     });
     CHECK(failed == 0);
     CHECK(found == 1);
+}
+
+TEST_CASE("packets to loopback leave from loopback, and no address has no route") {
+    CHECK(sys::outgoing_address(ip_address::v4(127, 0, 0, 1)).is_loopback());
+    CHECK_FALSE(sys::outgoing_address(ip_address{}));
+}
+
+TEST_CASE("the length of a prefix is the number of leading ones in its mask") {
+    sockaddr_in v4{};
+    v4.sin_family = AF_INET;
+    for (auto const& [mask, length] : {std::pair{0xffffffffU, 32},
+                                       {0xffffff00U, 24},
+                                       {0xffc00000U, 10},
+                                       {0x80000000U, 1},
+                                       {0U, 0},
+                                       {0xff00ff00U, 8}}) {
+        v4.sin_addr.s_addr = htonl(mask);
+        CHECK(sys::prefix_length(reinterpret_cast<sockaddr const*>(&v4), sizeof v4) == length);
+    }
+    sockaddr_in6 v6{};
+    v6.sin6_family = AF_INET6;
+    for (std::size_t i = 0; i < 7; ++i) v6.sin6_addr.s6_addr[i] = 0xff;
+    v6.sin6_addr.s6_addr[7] = 0xfe;
+    CHECK(sys::prefix_length(reinterpret_cast<sockaddr const*>(&v6), sizeof v6) == 63);
+    CHECK(sys::prefix_length(nullptr, 0) == 0);
 }
 
 TEST_CASE("a mask that names no family has a length all the same") {

@@ -21,6 +21,37 @@ TEST_CASE("an IPv4 endpoint is the same after the way through a socket address o
     }
 }
 
+TEST_CASE("socket addresses are read and written for either family of socket") {
+    sockaddr_storage storage{};
+    auto const* const name = reinterpret_cast<sockaddr const*>(&storage);
+    ip_endpoint const v4{ip_address::parse("192.0.2.7").value(), 9000},
+        v6{ip_address::parse("2001:db8::7").value(), 9001};
+
+    CHECK(sys::to_system(v4, AF_INET, storage) == socklen_t{sizeof(sockaddr_in)});
+    CHECK(storage.ss_family == AF_INET);
+    CHECK(sys::from_system(name, sizeof(sockaddr_in)) == v4);
+    CHECK(sys::to_system(v4, AF_INET6, storage) == socklen_t{sizeof(sockaddr_in6)});
+    CHECK(storage.ss_family == AF_INET6);
+    CHECK(sys::from_system(name, sizeof(sockaddr_in6)) == v4);
+    CHECK(sys::to_system(v6, AF_INET6, storage) == socklen_t{sizeof(sockaddr_in6)});
+    CHECK(sys::from_system(name, sizeof(sockaddr_in6)) == v6);
+
+    CHECK(sys::to_system(v6, AF_INET, storage) == 0);
+    CHECK(sys::to_system(ip_endpoint{}, AF_INET, storage) == 0);
+    CHECK(sys::to_system(ip_endpoint{}, AF_INET6, storage) == 0);
+    CHECK(sys::to_system(v4, AF_UNIX, storage) == 0);
+}
+
+TEST_CASE("a socket address that is cut short or of another family is none") {
+    sockaddr_storage storage{};
+    auto const* const name = reinterpret_cast<sockaddr const*>(&storage);
+    (void)sys::to_system({ip_address::parse("2001:db8::7").value(), 9001}, AF_INET6, storage);
+    CHECK_FALSE(sys::from_system(name, sizeof(sockaddr_in6) - 1));
+    CHECK_FALSE(sys::from_system(name, 0));
+    storage.ss_family = AF_UNIX;
+    CHECK_FALSE(sys::from_system(name, sizeof storage));
+}
+
 TEST_CASE("a look into a connection leaves its bytes there, and notices its end") {
     asio::io_context loop;
     asio::ip::tcp::acceptor listener{loop, {asio::ip::address_v4::loopback(), 0}};

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Converts addresses, endpoints and times between peerkit, Asio and the socket API.
+// Converts addresses, endpoints and times between peerkit and Asio.
 #ifndef PEERKIT_IO_DETAIL_CONVERT_HPP
 #define PEERKIT_IO_DETAIL_CONVERT_HPP
 
@@ -8,13 +8,11 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/sys/socket.hpp>
 
 #include <asio/ip/address.hpp>
 #include <asio/ip/basic_endpoint.hpp>
 
 #include <chrono>
-#include <cstddef>
 #include <span>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -44,18 +42,6 @@ template <typename Protocol>
 template <typename Protocol>
 [[nodiscard]] asio::ip::basic_endpoint<Protocol> to_asio(ip_endpoint const& from, bool mapped = false) noexcept {
     return {to_asio(from.address, mapped), from.port};
-}
-
-/// Converts a socket address of the system. Returns an empty endpoint if it is neither IPv4 nor IPv6.
-[[nodiscard]] inline ip_endpoint from_system(sockaddr const* from, std::size_t size) noexcept {
-    return sys::from_system(from, size);
-}
-
-/// Converts an endpoint to a socket address of the system, in `to`. Returns its size, or 0 if a socket of this family
-/// cannot reach it.
-/// @param family AF_INET or AF_INET6; with AF_INET6, IPv4 is written as IPv4-mapped IPv6
-[[nodiscard]] inline socklen_t to_system(ip_endpoint const& from, int family, sockaddr_storage& to) noexcept {
-    return sys::to_system(from, family, to);
 }
 
 /// Converts a time to the clock of Asio's steady timers. `never` becomes the last time of this clock.

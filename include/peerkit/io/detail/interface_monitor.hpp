@@ -6,7 +6,6 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/io/cancellation.hpp>
-#include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/interfaces.hpp>
 #include <peerkit/sys/async.hpp>
 #include <peerkit/sys/netlink.hpp>
@@ -40,22 +39,6 @@ struct interface_monitor_options {
 using interface_lister = std::function<result<std::vector<interface_address>>()>;
 /// The function that gets all addresses after each change. If they cannot be listed, it gets the error once.
 using interface_handler = std::function<void(result<std::vector<interface_address>> const&)>;
-
-namespace detail {
-
-/// The socket on which the system reports changes.
-struct interface_reports {
-    explicit interface_reports(asio::any_io_executor const& executor) : watch{executor} {}
-
-    sys::owned_socket socket;
-    sys::socket_watch watch;
-};
-
-/// Waits until the system reports a change. False if `limit` is over or `stop` has come.
-PEERKIT_DECL asio::awaitable<bool> interfaces_changed(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
-                                                      interface_reports& reports, std::chrono::milliseconds limit);
-
-} // namespace detail
 
 /// Calls `changed` on the executor when the addresses of this machine differ from the last ones, at first from `known`.
 /// Ends when `stop` is stopped. Several changes in a row count as one, because an interface that comes up gets one

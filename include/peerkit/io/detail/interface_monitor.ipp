@@ -10,8 +10,19 @@ namespace net {
 
 namespace detail {
 
-PEERKIT_DECL asio::awaitable<bool> interfaces_changed(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
-                                                      interface_reports& reports, std::chrono::milliseconds limit) {
+/// The socket on which the system reports changes.
+struct interface_reports {
+    explicit interface_reports(asio::any_io_executor const& executor) : watch{executor} {}
+
+    sys::owned_socket socket;
+    sys::socket_watch watch;
+};
+
+/// Waits until the system reports a change. False if `limit` is over or `stop` has come.
+[[nodiscard]] inline asio::awaitable<bool> interfaces_changed(asio::any_io_executor executor,
+                                                              std::shared_ptr<stop_state> stop,
+                                                              interface_reports& reports,
+                                                              std::chrono::milliseconds limit) {
     if (!reports.watch.is_active()) {
         co_await pause_for(executor, stop, limit);
         co_return false;

@@ -8,18 +8,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-PEERKIT_DECL ip_address outgoing_address(ip_address const& destination) noexcept {
-    return sys::outgoing_address(destination);
-}
-
-PEERKIT_DECL std::uint8_t prefix_length(sockaddr const* mask, std::size_t size) noexcept {
-    return sys::prefix_length(mask, size);
-}
-
 PEERKIT_DECL result<std::vector<interface_address>> list_interfaces() {
     // Documentation prefixes (RFC 5737, RFC 3849): routed like the rest of the world, and nothing is sent.
-    ip_address const out_v4 = outgoing_address(ip_address::v4(192, 0, 2, 1));
-    ip_address const out_v6 = outgoing_address(ip_address::parse("2001:db8::1").value_or(ip_address{}));
+    ip_address const out_v4 = sys::outgoing_address(ip_address::v4(192, 0, 2, 1));
+    ip_address const out_v6 = sys::outgoing_address(ip_address::parse("2001:db8::1").value_or(ip_address{}));
     std::vector<interface_address> found;
     int const failed = sys::for_each_address([&](sys::listed_address const& one) {
         bool const outgoing = one.address == out_v4 || one.address == out_v6;

@@ -16,7 +16,6 @@
 #include <peerkit/sys/socket.hpp>
 
 #include <asio/any_io_executor.hpp>
-#include <asio/error.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/ip/udp.hpp>
 #include <asio/ip/v6_only.hpp>

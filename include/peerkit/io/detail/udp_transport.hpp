@@ -21,7 +21,6 @@
 #include <asio/buffer.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/ip/udp.hpp>
-#include <asio/post.hpp>
 
 #include <algorithm>
 #include <array>

@@ -12,7 +12,6 @@
 #include <peerkit/io/detail/framed_stream.hpp>
 
 #include <asio/awaitable.hpp>
-#include <asio/error.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/socket_base.hpp>
 #include <asio/use_awaitable.hpp>

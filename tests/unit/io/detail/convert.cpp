@@ -1,12 +1,10 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of endpoints crossing between the core, Asio and the socket API.
+// Tests of endpoints crossing between the core and Asio.
 #include <peerkit/io/detail/convert.hpp>
 
 #include <asio/ip/tcp.hpp>
 #include <asio/ip/udp.hpp>
 #include <doctest/doctest.h>
-
-#include <netinet/in.h>
 
 #include <chrono>
 #include <string>
@@ -42,36 +40,6 @@ TEST_CASE("endpoints keep their port, of either protocol") {
     auto const tcp = to_asio<asio::ip::tcp>(where, true);
     CHECK(tcp.address().is_v6());
     CHECK(from_asio(tcp) == where);
-}
-
-TEST_CASE("socket addresses are read and written for either family of socket") {
-    sockaddr_storage storage{};
-    auto const* const name = reinterpret_cast<sockaddr const*>(&storage);
-    ip_endpoint const v4{parse("192.0.2.7"), 9000}, v6{parse("2001:db8::7"), 9001};
-
-    CHECK(to_system(v4, AF_INET, storage) == sizeof(sockaddr_in));
-    CHECK(storage.ss_family == AF_INET);
-    CHECK(from_system(name, sizeof(sockaddr_in)) == v4);
-    CHECK(to_system(v4, AF_INET6, storage) == sizeof(sockaddr_in6));
-    CHECK(storage.ss_family == AF_INET6);
-    CHECK(from_system(name, sizeof(sockaddr_in6)) == v4);
-    CHECK(to_system(v6, AF_INET6, storage) == sizeof(sockaddr_in6));
-    CHECK(from_system(name, sizeof(sockaddr_in6)) == v6);
-
-    CHECK(to_system(v6, AF_INET, storage) == 0);
-    CHECK(to_system(ip_endpoint{}, AF_INET, storage) == 0);
-    CHECK(to_system(ip_endpoint{}, AF_INET6, storage) == 0);
-    CHECK(to_system(v4, AF_UNIX, storage) == 0);
-}
-
-TEST_CASE("a socket address that is cut short or of another family is none") {
-    sockaddr_storage storage{};
-    auto const* const name = reinterpret_cast<sockaddr const*>(&storage);
-    (void)to_system({parse("2001:db8::7"), 9001}, AF_INET6, storage);
-    CHECK_FALSE(from_system(name, sizeof(sockaddr_in6) - 1));
-    CHECK_FALSE(from_system(name, 0));
-    storage.ss_family = AF_UNIX;
-    CHECK_FALSE(from_system(name, sizeof storage));
 }
 
 TEST_CASE("moments of the core are those of the steady clock") {
