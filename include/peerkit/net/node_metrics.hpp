@@ -26,9 +26,7 @@ namespace net {
                                                     metrics_format format = metrics_format::prometheus);
 /// Returns the same, followed by the usual `process_` metrics of Prometheus, as `GET /metrics` of the API does.
 /// @param started when this process started
-[[nodiscard]] PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
-                                                    std::chrono::system_clock::time_point started);
-/// Returns the same with metrics of your own, which `add` writes. Their names begin with `peerkit_node_`.
+/// @param add writes metrics of your own. Their names begin with `peerkit_node_`.
 [[nodiscard]] PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
                                                     std::chrono::system_clock::time_point started,
                                                     std::function<void(metrics_writer&)> const& add);

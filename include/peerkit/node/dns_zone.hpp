@@ -102,13 +102,8 @@ public:
     /// Writes the response to a query into `out`, truncating it to fit. With `client`, it prefers addresses in the
     /// client's subnet, and gives loopback addresses only to a client on loopback.
     /// @returns the response; empty if none must be sent, because the message is too short or is itself a response
-    /// @{
     [[nodiscard]] PEERKIT_DECL byte_view answer(byte_view message, dns_transport transport, byte_span out,
-                                                dns_client const& client);
-    [[nodiscard]] byte_view answer(byte_view message, dns_transport transport, byte_span out) {
-        return answer(message, transport, out, {});
-    }
-    /// @}
+                                                dns_client const& client = {});
 
 private:
     using instance_list = std::vector<detail::dns_instance>;

@@ -84,7 +84,8 @@ TEST_CASE("the metrics of the process are written only if they are asked for, be
     node const a = make(loop.get_executor(), quick("a"));
     CHECK(metrics_text(a).find("\nprocess_") == std::string::npos);
     std::string const text =
-        metrics_text(a, peerkit::metrics_format::open_metrics, std::chrono::system_clock::time_point{1500ms});
+        metrics_text(a, peerkit::metrics_format::open_metrics, std::chrono::system_clock::time_point{1500ms},
+                     [](peerkit::metrics_writer&) {});
     CHECK(has(text, "process_start_time_seconds 1.5"));
     CHECK(has(text, "# TYPE process_cpu_seconds counter"));
     CHECK(text.find("# EOF") == text.size() - 6);

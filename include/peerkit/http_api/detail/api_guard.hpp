@@ -43,27 +43,6 @@ struct api_client {
     }
 };
 
-namespace detail {
-
-/// Whether the page that sent the request, if the browser names one, is from the host that is asked.
-PEERKIT_DECL bool has_own_origin(http_request const& request) noexcept;
-
-PEERKIT_DECL bool is_own_address(ip_address const& address);
-
-/// Whether the header `Host` has an address of this machine, localhost or its host name. No attacker can make these
-/// names lead here, and none is needed to reach this machine from itself.
-PEERKIT_DECL bool names_this_machine(std::string_view host);
-
-/// Compares two texts in the same time wherever they differ.
-PEERKIT_DECL bool same_secret(std::string_view one, std::string_view other) noexcept;
-
-inline api_refusal other_name(http_request const& request) {
-    return {403, "the URL calls this machine " + in_quotes(request.header("host")) +
-                     "; write localhost or an address of this machine there, or give the node a token"};
-}
-
-} // namespace detail
-
 /// Decides by the client, its token, and the web page that sent the request, if one did. A browser names the origin of
 /// a page with each change. A page that gave this machine a name of its own (DNS rebinding) is recognised by the host
 /// that it asks for.

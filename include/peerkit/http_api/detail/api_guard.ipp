@@ -10,21 +10,24 @@ namespace net {
 
 namespace detail {
 
-PEERKIT_DECL bool has_own_origin(http_request const& request) noexcept {
+/// Whether the page that sent the request, if the browser names one, is from the host that is asked.
+[[nodiscard]] inline bool has_own_origin(http_request const& request) noexcept {
     std::string_view const origin = request.header("origin");
     if (origin.empty()) return true;
     std::size_t const scheme = origin.find("://");
     return scheme != origin.npos && origin.substr(scheme + 3) == request.header("host");
 }
 
-PEERKIT_DECL bool is_own_address(ip_address const& address) {
+[[nodiscard]] inline bool is_own_address(ip_address const& address) {
     if (address.is_loopback() || address.is_unspecified()) return true;
     auto const all = list_interfaces();
     return all &&
            std::any_of(all->begin(), all->end(), [&](interface_address const& one) { return one.address == address; });
 }
 
-PEERKIT_DECL bool names_this_machine(std::string_view host) {
+/// Whether the header `Host` has an address of this machine, localhost or its host name. No attacker can make these
+/// names lead here, and none is needed to reach this machine from itself.
+[[nodiscard]] inline bool names_this_machine(std::string_view host) {
     auto const named = endpoint::parse(host, 80);
     if (named && !named->is_host_name()) return is_own_address(named->address());
     std::string name = http_syntax::lowered(host.substr(0, host.find(':')));
@@ -35,11 +38,17 @@ PEERKIT_DECL bool names_this_machine(std::string_view host) {
     return name == own || name == own.substr(0, own.find('.'));
 }
 
-PEERKIT_DECL bool same_secret(std::string_view one, std::string_view other) noexcept {
+/// Compares two texts in the same time wherever they differ.
+[[nodiscard]] inline bool same_secret(std::string_view one, std::string_view other) noexcept {
     if (one.size() != other.size()) return false;
     unsigned difference = 0;
     for (std::size_t i = 0; i < one.size(); ++i) difference |= static_cast<unsigned char>(one[i] ^ other[i]);
     return difference == 0;
+}
+
+inline api_refusal other_name(http_request const& request) {
+    return {403, "the URL calls this machine " + in_quotes(request.header("host")) +
+                     "; write localhost or an address of this machine there, or give the node a token"};
 }
 
 /// Whether a web page could have pointed this `Host` at our machine. Browsers always send the header.

@@ -13,7 +13,6 @@
 #include <peerkit/http/detail/http_message.hpp>
 #include <peerkit/http/detail/http_server.hpp>
 #include <peerkit/http_api/detail/api_guard.hpp>
-#include <peerkit/io/detail/system.hpp>
 
 #include <algorithm>
 #include <cstdint>

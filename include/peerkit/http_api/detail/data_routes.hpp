@@ -24,7 +24,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {

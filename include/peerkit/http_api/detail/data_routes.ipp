@@ -12,7 +12,6 @@
 #include <peerkit/http_api/detail/listings.hpp>
 #include <peerkit/http_api/detail/topic_feed.hpp>
 
-#include <chrono>
 #include <memory>
 #include <span>
 #include <utility>

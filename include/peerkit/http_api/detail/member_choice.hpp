@@ -12,7 +12,6 @@
 #include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/member_view.hpp>
 #include <peerkit/http/detail/http_syntax.hpp>
-#include <peerkit/http_api/detail/api_router.hpp>
 
 #include <algorithm>
 #include <array>

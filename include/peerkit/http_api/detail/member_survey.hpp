@@ -6,7 +6,6 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/detail/json_writer.hpp>
-#include <peerkit/core/detail/utf8.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -19,14 +18,11 @@
 #include <cstddef>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
-
-class node_base;
 
 /// Sends a request to many members. Writes a line of JSON for each member, with its answer or the error, and a last
 /// line with the number of answers. Ends early if the client closes the connection.

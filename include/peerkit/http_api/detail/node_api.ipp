@@ -21,9 +21,8 @@
 #include <peerkit/http_api/detail/member_survey.hpp>
 #include <peerkit/http_api/detail/node_health.hpp>
 #include <peerkit/http_api/detail/node_json.hpp>
-#include <peerkit/http_api/detail/node_page.hpp>
+#include <peerkit/http_api/detail/page_text.hpp>
 #include <peerkit/http_api/node_api.hpp>
-#include <peerkit/io/detail/file_read.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/detail/tasks.hpp>
 #include <peerkit/net/health_checks.hpp>
@@ -31,8 +30,6 @@
 #include <peerkit/net/node_metrics.hpp>
 
 #include <asio/awaitable.hpp>
-#include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <asio/steady_timer.hpp>
 
 #include <chrono>
@@ -102,6 +99,15 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             return http_response{200, std::string{content_type(format)}, {}, std::move(text)};
         });
     }
+    /// Returns the page as one HTML document. It needs no other files. It reads `health`, `services`, `members`,
+    /// `probes`, `history` and `events`, relative to its own address. If the node does not answer for a few seconds,
+    /// the page marks everything that it shows as out of date.
+    [[nodiscard]] static std::string page() {
+        std::string whole;
+        for (std::string_view const piece : detail::page_pieces) whole += piece;
+        return whole;
+    }
+
     void add_reading() {
         // The page holds no data, and a browser needs it to ask for the token.
         routes.add_public("/", [this](api_call const& call, http_responder to) {
@@ -114,7 +120,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
                   "'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors "
                   "'none'"},
                  {"Cache-Control", "no-cache"}},
-                node_page()});
+                page()});
         });
         on("GET", "/members", [this](api_call const& call) { return members(call); }, api_parameters::own);
         on("GET", "/services", [this](api_call const& call) { return services(call); }, api_parameters::own);

@@ -9,7 +9,6 @@
 #include <peerkit/net/entry_watch.hpp>
 #include <peerkit/net/node_config.hpp>
 
-#include <span>
 #include <string>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -22,17 +21,8 @@ PEERKIT_DECL void write_json(json_writer& out, candidate_info const& candidate);
 /// Writes an entry as a JSON object. A value that is not UTF-8 also appears as `value_base64`.
 PEERKIT_DECL void write_json(json_writer& out, entry_info const& e);
 
-/// Returns members as JSON: `{"members":[..]}`.
-/// @par Example
-/// @code
-/// auto const members = node.members({.role = "database"});
-/// send(net::to_json(members));
-/// @endcode
-[[nodiscard]] PEERKIT_DECL std::string to_json(std::span<member_info const> members);
 /// Returns an explanation as JSON. The field `text` is written for people.
 [[nodiscard]] PEERKIT_DECL std::string to_json(gossip::explanation const& why);
-/// Returns entries as JSON: `{"entries":[..]}`. Bytes of a value that are not UTF-8 are replaced by U+FFFD.
-[[nodiscard]] PEERKIT_DECL std::string to_json(std::span<entry_info const> entries);
 
 } // namespace net
 PEERKIT_END_NAMESPACE

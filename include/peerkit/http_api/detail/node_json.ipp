@@ -77,13 +77,6 @@ PEERKIT_DECL void write_json(json_writer& out, entry_info const& e) {
     out.field("version", e.version).close('}');
 }
 
-PEERKIT_DECL std::string to_json(std::span<member_info const> members) {
-    json_writer out;
-    out.open('{').key("members").open('[');
-    for (member_info const& m : members) write_json(out, m);
-    return std::move(out.close(']').close('}')).text();
-}
-
 PEERKIT_DECL std::string to_json(gossip::explanation const& why) {
     json_writer out;
     out.open('{').field("id", why.id.to_string()).field("name", why.name);
@@ -105,13 +98,6 @@ PEERKIT_DECL std::string to_json(gossip::explanation const& why) {
         out.field("why", gossip::to_string(change.why)).field("by", peerkit::to_string(change.by.id)).close('}');
     }
     return std::move(out.close(']').field("text", gossip::to_text(why)).close('}')).text();
-}
-
-PEERKIT_DECL std::string to_json(std::span<entry_info const> entries) {
-    json_writer out;
-    out.open('{').key("entries").open('[');
-    for (entry_info const& e : entries) write_json(out, e);
-    return std::move(out.close(']').close('}')).text();
 }
 
 } // namespace net

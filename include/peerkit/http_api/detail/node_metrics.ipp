@@ -202,11 +202,6 @@ PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format
 }
 
 PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
-                                      std::chrono::system_clock::time_point started) {
-    return metrics_text(of, format, started, [](metrics_writer&) {});
-}
-
-PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
                                       std::chrono::system_clock::time_point started,
                                       std::function<void(metrics_writer&)> const& add) {
     metrics_writer out{"peerkit_node", format};
