@@ -6,7 +6,6 @@
 #include <peerkit/http_api/detail/event_writer.hpp>
 #include <peerkit/http_api/detail/node_health.hpp>
 #include <peerkit/http_api/detail/node_json.hpp>
-#include <peerkit/http_api/detail/node_page.hpp>
 #include <peerkit/http_api/node_api.hpp>
 #include <peerkit/net/node_metrics.hpp>
 

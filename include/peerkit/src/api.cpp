@@ -15,5 +15,4 @@
 #include <peerkit/http_api/detail/node_api.ipp>
 #include <peerkit/http_api/detail/node_health.ipp>
 #include <peerkit/http_api/detail/node_json.ipp>
-#include <peerkit/http_api/detail/node_page.ipp>
 #include <peerkit/http_api/detail/topic_feed.ipp>

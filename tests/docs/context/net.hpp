@@ -13,7 +13,6 @@
 #include <peerkit/http_api/detail/event_writer.hpp>
 #include <peerkit/http_api/detail/node_health.hpp>
 #include <peerkit/http_api/detail/node_json.hpp>
-#include <peerkit/http_api/detail/node_page.hpp>
 #include <peerkit/http_api/node_api.hpp>
 #include <peerkit/io/any_resolver.hpp>
 #include <peerkit/io/detail/command.hpp>
