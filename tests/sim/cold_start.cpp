@@ -5,6 +5,7 @@
 #include "support/scripted_strategy.hpp"
 
 #include <peerkit/discovery/first_of.hpp>
+#include <support/sim/discovery_sources.hpp>
 
 #include <doctest/doctest.h>
 

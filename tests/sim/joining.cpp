@@ -2,6 +2,8 @@
 // Scenarios: nodes find each other through one of them, and then it is quiet.
 #include "support.hpp"
 
+#include <support/sim/discovery_sources.hpp>
+
 #include <doctest/doctest.h>
 
 using namespace scenario;

@@ -3,6 +3,7 @@
 #include "support.hpp"
 
 #include <peerkit/sim/error.hpp>
+#include <support/sim/discovery_sources.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Implementation of applications.hpp.
-#include "../applications.hpp"
+#include <support/sim/scenarios.hpp>
 
-#include <peerkit/sim/scenarios.hpp>
+#include "../applications.hpp"
 
 #include <algorithm>
 #include <memory>

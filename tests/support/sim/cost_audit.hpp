@@ -9,10 +9,10 @@
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/detail/property.hpp>
 #include <peerkit/sim/network.hpp>
-#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/statistics.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <support/sim/hosts.hpp>
+#include <support/sim/scenarios.hpp>
 #include <support/sim/stress.hpp>
 
 #include <algorithm>

@@ -16,10 +16,10 @@
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/sim/detail/property.hpp>
-#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <peerkit/wire/detail/entry.hpp>
 #include <support/sim/insider.hpp>
+#include <support/sim/scenarios.hpp>
 
 #include <algorithm>
 #include <charconv>

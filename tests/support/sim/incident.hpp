@@ -8,10 +8,10 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/network.hpp>
-#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <support/sim/cost_audit.hpp>
 #include <support/sim/hosts.hpp>
+#include <support/sim/scenarios.hpp>
 #include <support/sim/stress.hpp>
 
 #include <algorithm>

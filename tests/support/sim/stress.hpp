@@ -8,8 +8,8 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/network.hpp>
-#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/trace.hpp>
+#include <support/sim/scenarios.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of sim/discovery_source.hpp.
-#include <peerkit/sim/discovery_source.hpp>
+// Tests of sim/discovery_sources.hpp.
+#include <support/sim/discovery_sources.hpp>
 
 #include <doctest/doctest.h>
 
