@@ -2,6 +2,8 @@
 // Canaries: nodes with a seeded bug. Every one has to be found, or the simulator looks without seeing.
 #include "support.hpp"
 
+#include <support/sim/intruder.hpp>
+
 #include <doctest/doctest.h>
 
 #include <memory>
@@ -210,10 +212,10 @@ std::string find(bug which, std::uint64_t* wrongly_dead = nullptr) {
     nodes.tunables.max_connections = 0; // so that 100 leaked streams exceed the limit
     auto options = sim::options_for(nodes, 71);
     options.invariants.views_per_call = 20;
-    options.intruder.packets_per_second = which == bug::chatters ? 0 : 50;
     sim::world<buggy_node> world{options, [&](sim::birth const& b) {
                                      return std::make_unique<buggy_node>(b.index == 2 ? which : bug::none, nodes(b));
                                  }};
+    if (which != bug::chatters) sim::intrude(world, {.packets_per_second = 50});
     if (wrongly_dead != nullptr) {
         world.on_event([&world, wrongly_dead](node_index, gossip::event const& e) {
             if (e.kind == event_kind::member_dead && world.up(world.index_of(e.subject))) ++*wrongly_dead;

@@ -2,6 +2,8 @@
 // Scenarios: one seed, one course of the world, with every compiler and whatever strangers send.
 #include "support.hpp"
 
+#include <support/sim/intruder.hpp>
+
 #include <doctest/doctest.h>
 
 #include <cstdio>
@@ -14,8 +16,9 @@ namespace {
 
 /// A little of everything: joins, every kind of fault, crashes, a partition, a goodbye, clocks, streams.
 std::uint64_t eventful(std::uint64_t seed, void (*change)(peerkit::sim::world_options&) = nullptr,
-                       std::uint64_t* violations = nullptr) {
+                       peerkit::sim::intruder_options const& intruder = {}) {
     cluster world{0, seed, {}, change};
+    if (intruder.packets_per_second != 0) peerkit::sim::intrude(world, intruder);
     world.spawn_many(16, 2s);
     world.net().set_default(
         {.loss = percent(3), .duplicate = percent(3), .reorder = percent(3), .corrupt = percent(1)});
@@ -30,15 +33,9 @@ std::uint64_t eventful(std::uint64_t seed, void (*change)(peerkit::sim::world_op
     world.at(62s, [&] { world.net().cut(11, 12); });
     world.at(80s, [&] { world.power_off(13); });
     world.run_for(2min);
-    if (violations != nullptr) *violations = world.violation_count();
     INFO(world.report());
     CHECK(world.violation_count() == 0);
     return world.trace_hash();
-}
-
-void with_intruder(peerkit::sim::world_options& o) {
-    o.intruder.packets_per_second = 500;
-    o.intruder.replays = false;
 }
 
 } // namespace
@@ -74,14 +71,16 @@ TEST_CASE("checking the invariants changes nothing") {
 }
 
 TEST_CASE("a stranger without the key changes nothing at all: same events, same timers, same packets") {
-    CHECK(eventful(4, with_intruder) == eventful(4));
+    CHECK(eventful(4, nullptr, {.packets_per_second = 500, .replays = false}) == eventful(4));
 }
 
 TEST_CASE("a stranger that also replays genuine packets changes no state and causes no event") {
-    cluster world{20, 61, {}, [](peerkit::sim::world_options& o) {
-                      o.intruder.packets_per_second = 2000;
+    cluster world{0, 61, {}, [](peerkit::sim::world_options& o) {
+                      o.invariants.datagram_bytes += 2 * 20 * peerkit::limits::datagram; // as for a cluster of 20
                       o.invariants.views_per_call = 50;
                   }};
+    auto const& noise = peerkit::sim::intrude(world, {.packets_per_second = 2000});
+    world.join(20);
     REQUIRE(world.joined);
     world.run_for(1min);
     world.crash(3);
@@ -89,6 +88,6 @@ TEST_CASE("a stranger that also replays genuine packets changes no state and cau
     world.run_for(1min);
     world.restart(3);
     CHECK(world.run_until([&] { return world.all_see_all(); }, 1min));
-    CHECK(world.statistics().noise > 100'000);
+    CHECK(noise.delivered() > 100'000);
     PEERKIT_CHECK_WORLD(world);
 }

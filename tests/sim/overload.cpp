@@ -2,6 +2,8 @@
 // Scenarios: a cluster that is short of CPU does less, and returns to normal by itself.
 #include "support.hpp"
 
+#include <support/sim/cpu.hpp>
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -32,7 +34,7 @@ TEST_CASE("a mass start on a small host ends, but only if timers may stretch") {
         converges = false;
     }
     cluster world{0, 1, nodes, without_audit};
-    world.set_host_cpu(120);
+    peerkit::sim::cpu_of(world).set_host_limit(120);
     world.spawn_many(150);
     CHECK(world.run_until([&] { return world.all_see_all(); }, 3min, 1s).has_value() == converges);
     if (converges) CHECK(world.run_until([&] { return highest_load_factor(world) == 1; }, 2min, 1s));

@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Scenario: an outsider records all members' datagrams and TCP connections, and replays them.
 #include <support/sim/hosts.hpp>
+#include <support/sim/intruder.hpp>
 
 #include <doctest/doctest.h>
 
@@ -15,12 +16,12 @@ TEST_CASE("replayed datagrams and connections change nothing, even when reordere
         for (std::uint64_t seed = 1; seed <= 2; ++seed) {
             CAPTURE(count);
             CAPTURE(seed);
-            cluster world{count, seed, {}, [](peerkit::sim::world_options& o) {
+            cluster world{0, seed, {}, [](peerkit::sim::world_options& o) {
                               o.invariants = peerkit::sim::invariants_with_user_data(peerkit::gossip::lan());
-                              o.intruder.packets_per_second = 300;
-                              o.intruder.replays_to_all = true;
-                              o.intruder.streams = 64;
                           }};
+            auto const& noise =
+                peerkit::sim::intrude(world, {.packets_per_second = 300, .replays_to_all = true, .streams = 64});
+            world.join(count);
             REQUIRE(world.joined);
             peerkit::sim::hosts hosts{world};
             for (node_index i = 0; i < count; ++i) {
@@ -36,7 +37,7 @@ TEST_CASE("replayed datagrams and connections change nothing, even when reordere
             }
             CHECK(world.run_until([&] { return world.all_see_all(); }, 1min));
             world.run_for(1min);
-            CHECK(world.statistics().noise > 10'000);
+            CHECK(noise.delivered() > 10'000);
             INFO(world.report());
             CHECK(hosts.complaint() == "");
             CHECK(hosts.difference() == "");

@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <peerkit/wire/envelope.hpp>
+#include <support/sim/snapshots.hpp>
 
 #include <cstddef>
 #include <set>
@@ -20,10 +21,10 @@ constexpr node_index reverted = 2;
 
 struct revertible_cluster : cluster {
     explicit revertible_cluster(std::size_t count) : cluster{0, 1, {}, with_jitter} {
-        allow_snapshot(reverted);
+        peerkit::sim::snapshots_of(*this).allow(reverted);
         spawn_many(count);
         run_for(40s);
-        REQUIRE(take_snapshot(reverted));
+        REQUIRE(peerkit::sim::snapshots_of(*this).take(reverted));
         on_deliver([this](node_index, peerkit::gossip::delivery const& message, peerkit::byte_view) {
             if (message.kind == peerkit::gossip::delivery_kind::broadcast) ++deliveries;
         });
@@ -52,7 +53,7 @@ struct revertible_cluster : cluster {
 TEST_CASE("a reverted node whose clock shows the gap loses no broadcast") {
     revertible_cluster world{10};
     world.broadcast(30);
-    REQUIRE(world.revert(reverted, revert_clock::shows_gap));
+    REQUIRE(peerkit::sim::snapshots_of(world).revert(reverted, revert_clock::shows_gap));
     CHECK(world.broadcast(10) == 10);
     CHECK(world.node(reverted).counters().sessions_renewed == 1);
     PEERKIT_CHECK_WORLD(world);
@@ -63,7 +64,7 @@ TEST_CASE("a reverted node whose clock hides the gap learns of it from its peers
         for (int const lost : {3, 30, 200}) {
             revertible_cluster world{size};
             world.broadcast(lost);
-            REQUIRE(world.revert(reverted, revert_clock::hides_gap));
+            REQUIRE(peerkit::sim::snapshots_of(world).revert(reverted, revert_clock::hides_gap));
             world.broadcast(2);
             INFO(size << " nodes, " << lost << " s lost");
             CHECK(world.broadcast(10) == 10);
@@ -84,7 +85,7 @@ TEST_CASE("a reverted node repeats no nonce") {
         ++sent;
     });
     world.run_for(20s);
-    REQUIRE(world.revert(reverted, revert_clock::hides_gap));
+    REQUIRE(peerkit::sim::snapshots_of(world).revert(reverted, revert_clock::hides_gap));
     world.run_for(20s);
     CHECK(nonces.size() == sent);
 }

@@ -33,7 +33,10 @@ struct cluster : default_world {
     explicit cluster(std::size_t count, std::uint64_t seed = 1, default_nodes const& nodes = {},
                      void (*change)(peerkit::sim::world_options&) = nullptr)
         : default_world{options(count, nodes, seed, change), nodes} {
-        if (count == 0) return;
+        if (count != 0) join(count);
+    }
+    /// For a world that was created empty, because the test had to prepare it first.
+    void join(std::size_t count) {
         spawn_many(count);
         joined = run_until([this] { return all_see_all(); }, 5min);
     }

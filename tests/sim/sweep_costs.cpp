@@ -39,7 +39,7 @@ TEST_CASE_FIXTURE(audited_cluster, "a healthy cluster stays within the cost boun
     costs.check_containment(7, 1, 20s, [this] { world.pause_for(7, 20s); });
     costs.check_recovery(0s, [] {});
     costs.check_revert(3, sim::revert_clock::hides_gap, 1ms);
-    CHECK(world.reverted_at(3));
+    CHECK(sim::snapshots_of(world).reverted_at(3));
     CHECK(costs.complaint() == "");
     CHECK(world.violation_count() == 0);
 }

@@ -40,12 +40,6 @@ enum class memory : std::uint8_t {
     lost_and_clock_wrong, ///< only its key; it starts again with incarnation 1
 };
 
-/// What the steady clock of a machine shows after `world::revert`.
-enum class revert_clock : std::uint8_t {
-    shows_gap, ///< it has kept running, so the node sees the time since the snapshot as a jump
-    hides_gap, ///< it continues from the snapshot
-};
-
 } // namespace sim
 PEERKIT_END_NAMESPACE
 

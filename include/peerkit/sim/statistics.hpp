@@ -3,7 +3,6 @@
 #ifndef PEERKIT_SIM_STATISTICS_HPP
 #define PEERKIT_SIM_STATISTICS_HPP
 
-#include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
 
@@ -28,7 +27,6 @@ struct node_statistics {
     std::uint64_t frames_sent = 0;
     std::uint64_t frame_bytes_sent = 0; ///< including length prefixes
     std::uint64_t signature_checks = 0; ///< 0 if the node has no `counters()`
-    duration cpu_time{};                ///< according to `cpu_costs`
 };
 
 /// What happened in a simulated cluster. The counts of faults show whether a fault really had an effect.
@@ -59,9 +57,7 @@ struct world_statistics {
     std::uint64_t crashes = 0;
     std::uint64_t restarts = 0;
     std::uint64_t pauses = 0;
-    std::uint64_t noise = 0;                              ///< packets of the intruder
     std::array<std::uint64_t, event_kind_count> events{}; ///< by `gossip::event_kind`
-    duration cpu_time{};                                  ///< of all nodes, according to `cpu_costs`
 
     /// Returns how many events of that kind all nodes reported.
     [[nodiscard]] std::uint64_t count(gossip::event_kind kind) const noexcept {

@@ -8,7 +8,6 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
@@ -22,11 +21,10 @@
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/detail/audit.hpp>
 #include <peerkit/sim/detail/byte_pool.hpp>
-#include <peerkit/sim/detail/cpu.hpp>
-#include <peerkit/sim/detail/intruder.hpp>
 #include <peerkit/sim/detail/population.hpp>
 #include <peerkit/sim/detail/streams.hpp>
 #include <peerkit/sim/detail/virtual_time.hpp>
+#include <peerkit/sim/detail/world_hooks.hpp>
 #include <peerkit/sim/discovery_source.hpp>
 #include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/network.hpp>
@@ -38,12 +36,11 @@
 #include <peerkit/wire/record.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <forward_list>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -87,10 +84,9 @@ public:
     /// Creates a cluster without nodes. `make` makes the node whenever one starts.
     world(world_options const& options, factory make)
         : options_{options}, make_{std::move(make)}, seeds_{options.seed}, network_rng_{seeds_.split()},
-          script_rng_{seeds_.split()}, intruder_{options.intruder, seeds_()}, trace_{options.trace_lines},
+          script_rng_{seeds_.split()}, extension_seed_{seeds_()}, trace_{options.trace_lines},
           streams_{*this, options.streams}, audit_{options.invariants, residents_, options.max_violations} {
         net_.set_default(options.link);
-        if (intruder_.active()) schedule(now_ + intruder_.interval(), {occurrence_kind::noise, 0, 0});
     }
     world(world const&) = delete;
     world& operator=(world const&) = delete;
@@ -228,36 +224,7 @@ public:
         residents_[i].clock.set_drift(millionths, now_);
         if (up(i) && !residents_[i].paused) arm(i);
     }
-    /// Allows one snapshot in each run of node `i`, from its next start on. The node need not exist yet. Until the
-    /// snapshot, a twin of the node gets all its inputs: the factory, and every function given to `call`, is called for
-    /// the twin first and then for the node. Has no effect on nodes that are whole processes.
-    void allow_snapshot(node_index i) { revertible_.push_back(i); }
-    /// Takes a snapshot of a node's memory and stored state. Returns false if the node is down or leaving, or if
-    /// `allow_snapshot` does not allow one.
-    bool take_snapshot(node_index i);
-    /// Reverts a node to its snapshot, as a hypervisor does. This counts as a new run, and its streams break. Returns
-    /// false if the present run has no snapshot, or the node is leaving.
-    bool revert(node_index i, revert_clock clock = revert_clock::shows_gap);
-    /// Returns the value of `elapsed()` at the node's last revert, if there was one.
-    [[nodiscard]] std::optional<duration> reverted_at(node_index i) const noexcept { return residents_[i].reverted_at; }
-    /// Makes all machines share that many thousandths of a core fairly; 0 lifts the limit. A node that has used more
-    /// than its share waits for the CPU: its timers and packets wait as if it were paused, but `call` still works and
-    /// its kernel completes TCP handshakes. See `cpu_costs`.
-    void set_host_cpu(std::uint32_t millicores) {
-        cpu_.set_host_limit(millicores, now_);
-        schedule_cpu();
-    }
-    /// Limits one machine to that many thousandths of a core, for all its runs and in addition to the limit of the
-    /// host; 0 lifts the limit. The node must exist.
-    void set_cpu(node_index i, std::uint32_t millicores) {
-        cpu_.set_limit(i, millicores, now_);
-        schedule_cpu();
-    }
 
-    /// Returns true if the machine of the node or the host has a CPU limit.
-    [[nodiscard]] bool cpu_limited(node_index i) const noexcept { return cpu_.is_limited(i); }
-    /// Returns true if the node is waiting for the CPU. This is independent of `paused`.
-    [[nodiscard]] bool waits_for_cpu(node_index i) const noexcept { return residents_[i].waits_for_cpu; }
     /// Returns true if the process of the node exists, also while it is paused.
     [[nodiscard]] bool up(node_index i) const noexcept { return residents_[i].node != nullptr; }
     /// Returns true if the node is paused.
@@ -419,8 +386,7 @@ public:
 
     /// Returns the seed of the options.
     [[nodiscard]] std::uint64_t seed() const noexcept { return options_.seed; }
-    /// Returns a hash of everything that happened: deliveries, timers, calls and events. Packets of the `intruder` do
-    /// not count, so a cluster that ignores them has the same hash as one without an intruder.
+    /// Returns a hash of everything that happened: deliveries, timers, calls and events.
     [[nodiscard]] std::uint64_t trace_hash() const noexcept { return trace_.hash(); }
     /// Returns the counts for the whole cluster.
     [[nodiscard]] world_statistics const& statistics() const noexcept { return stats_; }
@@ -454,6 +420,7 @@ public:
 
 private:
     friend class stream_layer<world>;
+    friend class detail::world_extension<Node>;
     using resident_type = resident<Node>;
 
     struct parcel {
@@ -487,52 +454,20 @@ private:
     /// Lets a node handle what became due while it was suspended, unless it still is.
     void catch_up(node_index i);
 
-    // detail/world_cpu.hpp
-    /// Charges a node for the call that has just ended, and suspends it if it has to wait for the CPU.
-    void charge_call(node_index i);
-    void charge_key_agreement(node_index i, node_index peer) {
-        if (cpu_.is_limited(i) && peer != nobody && cpu_.agrees_key(i, peer)) work_ += options_.cpu.key_agreement;
-    }
-    void schedule_cpu();
-    void on_cpu();
-
-    // detail/world_snapshots.hpp
-    struct snapshot {
-        std::unique_ptr<Node> twin;
-        time_point taken_at = never; ///< on the node's clock
-        std::vector<gossip::stream_id> streams;
-        bool discovering = false;
-        typename resident_type::revertible_values state;
-    };
-    void make_twin(node_index i);
-    /// Returns the twin that still follows the node's inputs; null if there is none.
-    [[nodiscard]] Node* twin_of(node_index i) const noexcept {
-        auto const found = snapshots_.find(i);
-        return found != snapshots_.end() && found->second.taken_at == never ? found->second.twin.get() : nullptr;
-    }
-    /// Gives an input to the twin of a node, if it has one, and discards its actions.
-    template <typename F>
-    void mirror(node_index i, F& f) {
-        Node* const twin = twin_of(i);
-        if (twin == nullptr) return;
-        f(*twin, clock_of(i), twin_out_);
-        twin_out_.clear();
-    }
-    /// Nodes decrypt in place, so a twin, known by its outbox, gets a copy.
-    [[nodiscard]] byte_span input_for(gossip::outbox const& out, byte_span bytes) {
-        if (&out == &out_) return bytes;
-        twin_input_.assign(bytes.begin(), bytes.end());
-        return twin_input_;
-    }
-
     // detail/world_loop.hpp
     template <typename F>
-    void enter(node_index i, trace_line const& line, F&& f, call_reason why = call_reason::other) {
+    void enter(node_index i, trace_line const& line, F&& f, call_reason why = call_reason::other,
+               byte_span packet = {}) {
         note(line);
-        resident_type& r = residents_[i];
-        mirror(i, f);
-        f(*r.node, r.clock.to_node(now_), out_);
+        apply_input(i, f, packet);
         settle(i, why);
+    }
+    /// Calls `f` on a node. `packet` is what `f` passes to it, if anything.
+    template <typename F>
+    void apply_input(node_index i, F& f, byte_span packet) {
+        for (auto const& hooks : hooks_) hooks->before_call(i, std::ref(f), packet);
+        resident_type& r = residents_[i];
+        f(*r.node, r.clock.to_node(now_), out_);
     }
     /// Calls a node after `wait`, unless it is paused then or its present run has ended.
     template <typename F>
@@ -551,6 +486,8 @@ private:
         if (left) all.add_goodbye(incarnation);
     }
     std::uint32_t carry_out(node_index i);
+    /// Adds the signature checks of the call that has just ended to the statistics, and returns their number.
+    std::uint64_t count_signature_checks(node_index i);
     void arm(node_index i);
     void tick(node_index i);
     void persist(node_index i, byte_view bytes);
@@ -575,9 +512,6 @@ private:
     /// Delivers a packet that must change nothing. Only a genuine packet that was seen before may be answered.
     void deliver_unauthentic(node_index to, ip_endpoint const& from, byte_span bytes, std::string_view what,
                              bool genuine);
-    void make_noise();
-    /// Replays a recorded stream to node `to`. It must change nothing, and receive no more bytes than it sends.
-    void replay_stream(intruder::recorded_stream const& recorded, node_index to);
     void give_back_parcel(std::uint32_t slot) {
         pool_.give_back(parcels_[slot].bytes);
         free_parcels_.push_back(slot);
@@ -625,7 +559,7 @@ private:
     seeded_rng seeds_;
     seeded_rng network_rng_;
     seeded_rng script_rng_;
-    intruder intruder_;
+    std::uint64_t extension_seed_; ///< always drawn, so that an extension does not change the run
     trace trace_;
     network net_;
     routers routers_{options_.seed};
@@ -633,17 +567,12 @@ private:
     byte_pool pool_;
     event_queue<occurrence> queue_;
     timer_queue timers_;
-    detail::cpu_scheduler cpu_{options_.cpu.slice};
-    time_point cpu_event_ = never; ///< when `on_cpu` is due
-    duration work_{};              ///< of the present call, so far
     stream_layer<world> streams_;
     time_point now_{};
     membership::shared_records shared_; // outlives the nodes
     population<Node> residents_;
-    std::vector<node_index> revertible_;
-    std::map<node_index, snapshot> snapshots_;
-    gossip::outbox twin_out_;
-    std::vector<std::byte> twin_input_;
+    std::forward_list<std::unique_ptr<detail::world_hooks<Node>>> hooks_; // a hook may add another
+    bool is_intruded_ = false; ///< an extension sends packets, so the cluster is never quiet
     audit<Node> audit_;
     std::size_t running_ = 0;
     std::vector<parcel> parcels_;
@@ -657,17 +586,14 @@ private:
     std::function<void(node_index, gossip::delivery const&, byte_view)> delivery_handler_;
     std::function<void(node_index, node_index, byte_view)> send_handler_;
     world_statistics stats_;
-    std::array<std::byte, limits::datagram> noise_{};
 };
 
 } // namespace sim
 PEERKIT_END_NAMESPACE
 
-#include <peerkit/sim/detail/world_cpu.hpp>
 #include <peerkit/sim/detail/world_discovery.hpp>
 #include <peerkit/sim/detail/world_lives.hpp>
 #include <peerkit/sim/detail/world_loop.hpp>
-#include <peerkit/sim/detail/world_snapshots.hpp>
 #include <peerkit/sim/detail/world_traffic.hpp>
 
 #endif

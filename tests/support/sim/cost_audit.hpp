@@ -11,8 +11,10 @@
 #include <peerkit/sim/network.hpp>
 #include <peerkit/sim/statistics.hpp>
 #include <peerkit/sim/trace.hpp>
+#include <support/sim/cpu.hpp>
 #include <support/sim/hosts.hpp>
 #include <support/sim/scenarios.hpp>
+#include <support/sim/snapshots.hpp>
 #include <support/sim/stress.hpp>
 
 #include <algorithm>
@@ -167,7 +169,7 @@ public:
     /// succeed.
     void check_revert(node_index node, revert_clock clock, duration lasts) {
         if (!NodeServesHosts<typename World::node_type> || !settle() || world_.running() < 2) return;
-        world_.allow_snapshot(node);
+        snapshots_of(world_).allow(node);
         if (!world_.crash(node) || !world_.restart(node) || !settle()) return;
         std::vector<node_index> others = detail::live_nodes(world_);
         std::erase(others, node);
@@ -221,9 +223,9 @@ private:
         return counts;
     }
     [[nodiscard]] std::uint64_t microcores_used() {
-        duration const before = world_.statistics().cpu_time;
+        duration const before = cpu_of(world_).time_used();
         world_.run_for(window);
-        return static_cast<std::uint64_t>((world_.statistics().cpu_time - before) / (window / 1'000'000));
+        return static_cast<std::uint64_t>((cpu_of(world_).time_used() - before) / (window / 1'000'000));
     }
 
     [[nodiscard]] bool converges(std::size_t members) {
@@ -243,7 +245,7 @@ private:
         auto const millicores = static_cast<std::uint32_t>(headroom * idle / 1000 + 1);
         std::string const setting = cause + " on " + std::to_string(millicores) + " millicores, " +
                                     std::to_string(headroom) + " times the idle load";
-        world_.set_host_cpu(millicores);
+        cpu_of(world_).set_host_limit(millicores);
         if (converges(members_)) {
             world_.run_for(std::chrono::minutes{2});
             limit(property::overload_ends, "microcores in use after " + setting, microcores_used(), 2 * idle);
@@ -251,7 +253,7 @@ private:
             complain(property::overload_ends, std::to_string(members_) + " nodes have not converged " +
                                                   std::to_string(whole_seconds(patience)) + " s after " + setting);
         }
-        world_.set_host_cpu(0);
+        cpu_of(world_).set_host_limit(0);
     }
 
     void limit(property bounded, std::string const& quantity, std::uint64_t measured, std::uint64_t most) {

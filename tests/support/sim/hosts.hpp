@@ -18,8 +18,10 @@
 #include <peerkit/sim/detail/property.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <peerkit/wire/detail/entry.hpp>
+#include <support/sim/cpu.hpp>
 #include <support/sim/insider.hpp>
 #include <support/sim/scenarios.hpp>
+#include <support/sim/snapshots.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -365,10 +367,11 @@ private:
     [[nodiscard]] bool in_touch(node_index a, node_index b) const {
         auto const there = [&](node_index i) {
             // A reverted node needs a few probe periods to find out.
-            if (auto const at = world_.reverted_at(i); at && world_.elapsed() - *at < std::chrono::seconds{5})
+            if (auto const at = snapshots_of(world_).reverted_at(i);
+                at && world_.elapsed() - *at < std::chrono::seconds{5})
                 return false;
             return world_.up(i) && !world_.paused(i) && !world_.leaving(i) && !world_.net().impaired(i) &&
-                   !world_.cpu_limited(i) && sincere(i);
+                   !cpu_of(world_).is_limited(i) && sincere(i);
         };
         auto const linked = [&](node_index one, node_index two) {
             return there(one) && there(two) && !world_.net().is_cut(one, two) && !world_.net().is_cut(two, one) &&
@@ -410,7 +413,8 @@ private:
         std::erase_if(questions_, [&](auto const& q) {
             auto const& [who, life, which] = q.first;
             if (world_.life(who) != life || !world_.up(who) || world_.leaving(who)) return true;
-            if (world_.paused(who) || world_.cpu_limited(who) || world_.elapsed() < q.second + std::chrono::seconds{30})
+            if (world_.paused(who) || cpu_of(world_).is_limited(who) ||
+                world_.elapsed() < q.second + std::chrono::seconds{30})
                 return false;
             complain(property::requests_end, "node " + std::to_string(who) + " never learnt the outcome of a request");
             return true;
@@ -420,7 +424,7 @@ private:
     /// A revert of either side may repeat a request that was in flight.
     [[nodiscard]] duration last_revert(node_index to, node_index from) const {
         auto const of = [this](node_index i) {
-            return i == nobody ? duration{} : world_.reverted_at(i).value_or(duration{});
+            return i == nobody ? duration{} : snapshots_of(world_).reverted_at(i).value_or(duration{});
         };
         return std::max(of(to), of(from));
     }

@@ -12,6 +12,7 @@
 #include <support/sim/cost_audit.hpp>
 #include <support/sim/hosts.hpp>
 #include <support/sim/scenarios.hpp>
+#include <support/sim/snapshots.hpp>
 #include <support/sim/stress.hpp>
 
 #include <algorithm>

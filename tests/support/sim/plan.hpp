@@ -14,7 +14,10 @@
 #include <peerkit/sim/trace.hpp>
 #include <peerkit/sim/world_options.hpp>
 #include <support/sim/cost_audit.hpp>
+#include <support/sim/cpu.hpp>
 #include <support/sim/incident.hpp>
+#include <support/sim/intruder.hpp>
+#include <support/sim/snapshots.hpp>
 
 #include <algorithm>
 #include <array>
@@ -201,7 +204,6 @@ struct plan {
     /// Returns the options for a cluster that runs this plan. `base` has the limits of its nodes; see `options_for`.
     [[nodiscard]] world_options options(world_options base) const {
         base.seed = seed;
-        base.intruder.packets_per_second = strangers;
         base.timer_lateness = timer_lateness;
         return base;
     }
@@ -212,13 +214,14 @@ struct plan {
     [[nodiscard]] std::string code() const {
         auto const ms = [](duration d) { return std::to_string((d.count() + 999'999) / 1'000'000) + "ms"; };
         std::string made = "auto options = sim::options_for(nodes, " + std::to_string(seed) + ");\n";
-        if (strangers != 0) made += "options.intruder.packets_per_second = " + std::to_string(strangers) + ";\n";
         if (timer_lateness != duration::zero()) made += "options.timer_lateness = " + ms(timer_lateness) + ";\n";
         made += "sim::default_world world{options, nodes};\n";
+        if (strangers != 0) made += "sim::intrude(world, {.packets_per_second = " + std::to_string(strangers) + "});\n";
         if (hosts || checks_costs || has(incident_kind::trade_addresses)) made += "sim::hosts hosts{world};\n";
         made += routers_code();
         for (incident const& i : incidents) {
-            if (i.what == incident_kind::revert) made += "world.allow_snapshot(" + std::to_string(i.node) + ");\n";
+            if (i.what == incident_kind::revert)
+                made += "sim::snapshots_of(world).allow(" + std::to_string(i.node) + ");\n";
         }
         made += "world.spawn_many(" + std::to_string(nodes) + ", " + ms(join_within) + ");\n";
         bool const replaced =
@@ -254,9 +257,9 @@ private:
 template <typename World>
 void put_right(World& world) {
     world.net().restore();
-    world.set_host_cpu(0);
+    cpu_of(world).set_host_limit(0);
     for (node_index i = 0; i < world.size(); ++i) {
-        world.set_cpu(i, 0);
+        cpu_of(world).set_limit(i, 0);
         if (world.paused(i)) world.resume(i);
         detail::revive(world, i, memory::kept);
     }
@@ -294,6 +297,7 @@ template <typename World>
         found.broken = broken;
         found.what = std::move(what);
     };
+    if (p.strangers != 0) intrude(world, {.packets_per_second = p.strangers});
     hosts<World> hosts{world};
     duration lived = world.elapsed();
     auto const look = [&] {
@@ -320,7 +324,7 @@ template <typename World>
     };
     for (incident const& i : p.incidents) {
         if (i.when >= p.faults) continue;
-        if (i.what == incident_kind::revert) world.allow_snapshot(i.node);
+        if (i.what == incident_kind::revert) snapshots_of(world).allow(i.node);
         incident due = i;
         due.lasts = std::min(due.lasts, p.faults - due.when);
         world.at(due.when, [&world, &hosts, &found, due] {

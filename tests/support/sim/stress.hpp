@@ -9,7 +9,9 @@
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/network.hpp>
 #include <peerkit/sim/trace.hpp>
+#include <support/sim/cpu.hpp>
 #include <support/sim/scenarios.hpp>
+#include <support/sim/snapshots.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -110,23 +112,24 @@ void fail_most(World& world, failure_mode mode, duration lasts) {
 /// Limits a node to `millicores` for `lasts`. Afterwards it has no limit.
 template <typename World>
 void starve(World& world, node_index node, std::uint32_t millicores, duration lasts) {
-    world.set_cpu(node, millicores);
-    world.after(lasts, [&world, node] { world.set_cpu(node, 0); });
+    cpu_of(world).set_limit(node, millicores);
+    world.after(lasts, [&world, node] { cpu_of(world).set_limit(node, 0); });
 }
 
 /// Limits the host to `microcores` for each running node, for `lasts`. An idle node needs about 200. Afterwards the
 /// host has no limit.
 template <typename World>
 void starve_host(World& world, std::uint32_t microcores, duration lasts) {
-    world.set_host_cpu(
+    cpu_of(world).set_host_limit(
         static_cast<std::uint32_t>(std::max<std::uint64_t>(std::uint64_t{microcores} * world.running() / 1000, 1)));
-    world.after(lasts, [&world] { world.set_host_cpu(0); });
+    world.after(lasts, [&world] { cpu_of(world).set_host_limit(0); });
 }
 
-/// Takes a snapshot of a node now, and reverts to it after `lasts`. Does nothing if `world::take_snapshot` fails.
+/// Takes a snapshot of a node now, and reverts to it after `lasts`. Does nothing if `snapshots::take` fails.
 template <typename World>
 void revert_after(World& world, node_index node, revert_clock clock, duration lasts) {
-    if (world.take_snapshot(node)) world.after(lasts, [&world, node, clock] { world.revert(node, clock); });
+    if (snapshots_of(world).take(node))
+        world.after(lasts, [&world, node, clock] { snapshots_of(world).revert(node, clock); });
 }
 
 } // namespace sim

@@ -2,6 +2,8 @@
 // Tests of sim/world.hpp, with toy nodes.
 #include <peerkit/sim/world.hpp>
 
+#include <support/sim/intruder.hpp>
+
 #include <doctest/doctest.h>
 
 #include "sim/toy_node.hpp"
@@ -237,16 +239,15 @@ TEST_CASE("duplicates and damage are what the network says they are") {
 
 TEST_CASE("the same seed gives the same hash, a stranger's packets leave it alone, another seed does not") {
     auto const run = [](std::uint64_t seed, std::uint32_t noise) {
-        toys w{8,
-               {.seed = seed,
-                .link = {.loss = sim::percent(10)},
-                .intruder = {.packets_per_second = noise, .replays = false}}};
+        toys w{0, {.seed = seed, .link = {.loss = sim::percent(10)}}};
+        auto const& stranger = sim::intrude(w, {.packets_per_second = noise, .replays = false});
+        w.spawn_many(8);
         w.at(10s, [&] { w.crash(3); });
         w.at(20s, [&] { w.restart(3); });
         w.run_for(60s);
         INFO(w.report());
         CHECK(w.violation_count() == 0);
-        CHECK((noise == 0) == (w.statistics().noise == 0));
+        CHECK((noise == 0) == (stranger.delivered() == 0));
         return w.trace_hash();
     };
     std::uint64_t const one = run(1, 0);

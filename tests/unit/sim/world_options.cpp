@@ -12,7 +12,6 @@ TEST_CASE("a world is calm and watched unless it is told otherwise") {
     net.set_default(o.link);
     CHECK(net.calm());
     CHECK(o.invariants.enabled);
-    CHECK(o.intruder.packets_per_second == 0);
     CHECK(o.timer_lateness == duration::zero());
     CHECK(o.max_violations > 0);
 }

@@ -5,6 +5,7 @@
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/replicated_map.hpp>
+#include <support/sim/intruder.hpp>
 #include <support/sim/scenarios.hpp>
 
 #include <asio/post.hpp>
@@ -230,13 +231,13 @@ TEST_CASE("a large cluster can skip the join") {
 TEST_CASE("the audit does not blame a rejected packet for the effects of an overdue timer") {
     auto options = sim::cluster::default_options(1);
     options.timer_lateness = 50ms;
-    options.intruder.packets_per_second = 1'000;
     sim::cluster cluster{options};
+    auto const& noise = sim::intrude(cluster, {.packets_per_second = 1'000});
     cluster.deploy(3, [](net::node_base&) { return std::make_unique<int>(); });
     REQUIRE(cluster.run_until([&] { return cluster.all_see_all(); }, 1min));
     cluster.power_off(2);
     CHECK(cluster.run_until([&] { return cluster[0].alive_count() == 2; }, 1min));
-    CHECK(cluster.statistics().noise > 100);
+    CHECK(noise.delivered() > 100);
     CHECK(cluster.violation_count() == 0);
 }
 

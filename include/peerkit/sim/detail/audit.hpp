@@ -252,7 +252,7 @@ public:
     void impair() noexcept { impaired_ = now_; }
     /// Returns when `check_quiet` has to be called next.
     [[nodiscard]] time_point quiet_until() const noexcept { return quiet_from_ + options_.period * 10; }
-    /// Checks what must hold in a cluster without faults. `intruded` is true if there is an `intruder` or a router,
+    /// Checks what must hold in a cluster without faults. `intruded` is true if there is an intruder or a router,
     /// `running` the number of nodes that are up.
     void check_quiet(network const& net, bool intruded, std::size_t running) {
         check_discovery();

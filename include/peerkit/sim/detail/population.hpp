@@ -30,7 +30,6 @@
 #include <numeric>
 #include <optional>
 #include <set>
-#include <tuple>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -98,17 +97,7 @@ struct alignas(64) resident {
     std::vector<occurrence> waiting;               ///< while paused, or before it listens
     std::size_t waiting_datagrams = 0;
     std::vector<simulated_interface> interfaces; ///< without the first one
-    std::optional<duration> reverted_at;         ///< the last time that it was reverted to a snapshot
 
-    /// The values of `revertible()`.
-    using revertible_values =
-        std::tuple<std::vector<std::byte>, std::uint64_t, std::uint64_t, view_memory,
-                   std::set<std::array<std::uint64_t, 3>>, std::uint64_t, std::uint64_t, std::uint64_t, time_point>;
-    /// Returns what goes back with a snapshot: the stored state, and what the audit remembers of the node's past.
-    [[nodiscard]] auto revertible() noexcept {
-        return std::tie(stored, stored_incarnation, last_incarnation, views, broadcasts, relayed, checked,
-                        checks_charged, checked_at);
-    }
     /// Returns true if the process exists but does not run.
     [[nodiscard]] bool suspended() const noexcept { return paused || waits_for_cpu; }
     /// Returns false for an `insider` that is dishonest now. The invariants do not limit what such a node sends.

@@ -24,10 +24,8 @@ enum class occurrence_kind : std::uint8_t {
     broken,    ///< a broken stream is noticed; a: connection, b: generation * 2 + half
     discovery, ///< a discovery goes on; a: node, b: number of the run
     script,    ///< a function given to `at` or `after` is called; a: its slot
-    noise,     ///< the intruder sends
     report,    ///< a machine reports that no node received a datagram; a: its parcel
     uplink,    ///< an uplink has room for more stream data; a: node
-    cpu,       ///< a node may have waited long enough for the CPU
 };
 
 /// Something that will happen, for an `event_queue`.

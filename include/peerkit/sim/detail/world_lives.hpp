@@ -22,7 +22,6 @@ node_index world<Node>::spawn(std::string name, node_index copy_of, node_index a
     r.self.rng_seed = seeds_();
     r.clock = node_clock{std::chrono::seconds{1000} + uniform(seeds_, duration{std::chrono::hours{300}})};
     timers_.add();
-    cpu_.add();
     net_.know(i);
     streams_.know(i);
     if (address_of != nobody) {
@@ -174,7 +173,7 @@ void world<Node>::bring_up(node_index i, std::uint64_t incarnation) {
     residents_.set_node(i, make_(r.self));
     if (r.node == nullptr) return audit_.violate(i, "the factory made no node");
     ++running_;
-    make_twin(i);
+    for (auto const& hooks : hooks_) hooks->before_start(i);
     residents_.set_id(i, r.node->id());
     audit_.disturb();
     result<void> started{};
@@ -195,7 +194,6 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
         r.remembered = r.node->recollect(r.clock.to_node(now_), static_cast<std::int64_t>(wall_clock() / 1000));
     }
     residents_.set_node(i, nullptr);
-    snapshots_.erase(i);
     r.ended = now_;
     --running_;
     ++r.discovery_run;
@@ -203,8 +201,7 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
     r.last_answer.clear();
     r.machine_down = machine_too;
     r.paused = r.waits_for_cpu = false;
-    cpu_.end_run(i, now_);
-    if (cpu_event_ != never) schedule_cpu();
+    for (auto const& hooks : hooks_) hooks->on_end(i);
     for (occurrence const& o : r.waiting) {
         if (o.kind == occurrence_kind::datagram || o.kind == occurrence_kind::report) give_back_parcel(o.a);
     }

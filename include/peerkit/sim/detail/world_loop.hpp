@@ -21,7 +21,7 @@ bool world<Node>::step(duration limit) {
     now_ = next;
     audit_.set_time(now_);
     // Hidden nodes are never quiet: they keep their routers open.
-    if (now_ >= audit_.quiet_until()) audit_.check_quiet(net_, intruder_.active() || !routers_.empty(), running_);
+    if (now_ >= audit_.quiet_until()) audit_.check_quiet(net_, is_intruded_ || !routers_.empty(), running_);
     if (event <= timer) {
         happen(queue_.pop());
     } else {
@@ -55,7 +55,8 @@ void world<Node>::settle(node_index i, call_reason why) {
         r.last_incarnation = incarnation;
     }
     std::uint32_t const sent = carry_out(i);
-    charge_call(i);
+    std::uint64_t const checks = count_signature_checks(i);
+    for (auto const& hooks : hooks_) hooks->after_call(i, checks);
     arm(i);
     if constexpr (NodeIsProcess<Node>) r.gone_for_good = r.node->has_exited();
     bool const has_dropped_events = NodeIsProcess<Node> && r.gone_for_good;
@@ -64,6 +65,18 @@ void world<Node>::settle(node_index i, call_reason why) {
         --stats_.crashes; // a goodbye is none
         take_down(i, false);
     }
+}
+
+template <SimulatedNode Node>
+std::uint64_t world<Node>::count_signature_checks(node_index i) {
+    resident_type& r = residents_[i];
+    std::uint64_t checks = 0;
+    if constexpr (requires { r.node->counters().signatures_checked; }) {
+        std::uint64_t const total = r.node->counters().signatures_checked;
+        checks = total - std::min(total, std::exchange(r.checks_charged, total));
+    }
+    r.stats.signature_checks += checks;
+    return checks;
 }
 
 template <SimulatedNode Node>
@@ -179,8 +192,6 @@ void world<Node>::happen(occurrence const& what) {
     case occurrence_kind::broken: streams_.on_broken(what); break;
     case occurrence_kind::uplink: streams_.on_uplink(what.a); break;
     case occurrence_kind::discovery: on_discovery(what); break;
-    case occurrence_kind::cpu: on_cpu(); break;
-    case occurrence_kind::noise: make_noise(); break;
     case occurrence_kind::report: deliver_report(what); break;
     case occurrence_kind::script: {
         std::function<void()> const f = std::exchange(scripts_[what.a], nullptr);

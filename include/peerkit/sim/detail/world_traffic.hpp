@@ -1,32 +1,16 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// world: datagrams and stream frames on their way, and those of the intruder.
+// world: datagrams and stream frames on their way.
 #ifndef PEERKIT_SIM_DETAIL_WORLD_TRAFFIC_HPP
 #define PEERKIT_SIM_DETAIL_WORLD_TRAFFIC_HPP
 
 #include <peerkit/sim/world.hpp>
 
-#include <peerkit/wire/stream.hpp>
-
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
-namespace detail {
-
-/// Datagrams that a node has read, if it counts them, without those whose answers it refused.
-template <typename Node>
-[[nodiscard]] std::optional<std::int64_t> datagrams_taken(Node const& node) noexcept {
-    if constexpr (requires { node.counters().refused(gossip::gossip_error::unexpected_ack); }) {
-        gossip::counters const& c = node.counters();
-        return static_cast<std::int64_t>(c.datagrams_accepted - c.refused(gossip::gossip_error::unexpected_ack));
-    }
-    return std::nullopt;
-}
-
-} // namespace detail
 
 template <SimulatedNode Node>
 bool world<Node>::is_routed(ip_endpoint const& where) const noexcept {
@@ -58,8 +42,7 @@ void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_
     stats_.datagram_bytes_sent += bytes.size();
     simulated_route const route = route_datagram(from, where);
     node_index const to = route.to;
-    work_ += options_.cpu.packet;
-    charge_key_agreement(from, to);
+    for (auto const& hooks : hooks_) hooks->on_send(from, to);
     if (routers_.at(where.address) == no_router) audit_.check_destination(from, where);
     audit_.check_datagram(from, bytes.size());
     if (send_handler_) send_handler_(from, to, bytes);
@@ -111,26 +94,17 @@ void world<Node>::deliver_datagram(occurrence const& what) {
     byte_span const bytes{pool_.data(p.bytes), p.size};
     ++r.stats.datagrams_received;
     ++stats_.datagrams_delivered;
-    bool const overheard = intruder_.active() && !p.corrupted && residents_[p.from].honest() &&
-                           intruder_.overhear(p.to, r.self.life, p.source, bytes);
-    auto const taken_before = detail::datagrams_taken(*r.node);
     trace_line const line{elapsed(), trace_kind::datagram, p.from, p.to, p.size, hash_bytes(bytes)};
     if (p.corrupted && audit_.enabled()) {
         note(line);
         deliver_unauthentic(p.to, p.source, bytes, "a packet damaged in transit", false);
     } else {
         audit_.know_node(p.to, p.from);
-        charge_key_agreement(p.to, p.from);
+        for (auto const& hooks : hooks_) hooks->before_datagram(p.to, p.from, p.source, bytes, p.corrupted);
         enter(
-            p.to, line,
-            [&](Node& n, time_point now, gossip::outbox& out) {
-                n.on_datagram(input_for(out, bytes), p.source, now, out);
-            },
-            call_reason::datagram);
-        // What its receiver could not read yet may count when it comes again, and so may the answer of a member whose
-        // record it did not have.
-        if (overheard && taken_before && r.node != nullptr && detail::datagrams_taken(*r.node) <= taken_before)
-            intruder_.forget_last();
+            p.to, line, [&](Node& n, time_point now, gossip::outbox& out) { n.on_datagram(bytes, p.source, now, out); },
+            call_reason::datagram, bytes);
+        for (auto const& hooks : hooks_) hooks->after_datagram(p.to);
     }
     give_back_parcel(what.a);
 }
@@ -186,11 +160,8 @@ void world<Node>::deliver_unauthentic(node_index to, ip_endpoint const& from, by
     std::uint64_t const state = audit_.digest(*r.node, false);
     time_point const timer = r.node->next_deadline();
     property const nothing = genuine ? property::replay_is_nothing : property::strangers_change_nothing;
-    auto const receive = [&](Node& n, time_point now, gossip::outbox& out) {
-        n.on_datagram(input_for(out, bytes), from, now, out);
-    };
-    mirror(to, receive);
-    receive(*r.node, r.clock.to_node(now_), out_);
+    auto const receive = [&](Node& n, time_point now, gossip::outbox& out) { n.on_datagram(bytes, from, now, out); };
+    apply_input(to, receive, bytes);
     if (audit_.digest(*r.node, false) != state)
         audit_.violate(to, nothing, std::string{what} + " changed its state");
     else if (punctual && r.node->next_deadline() != timer)
@@ -208,56 +179,6 @@ void world<Node>::deliver_unauthentic(node_index to, ip_endpoint const& from, by
     settle(to, call_reason::datagram);
 }
 
-template <SimulatedNode Node>
-void world<Node>::make_noise() {
-    schedule(now_ + intruder_.interval(), {occurrence_kind::noise, 0, 0});
-    if (residents_.size() == 0) return;
-    node_index dialled = nobody;
-    if (auto const* const recorded = intruder_.draw_stream(residents_.size(), dialled))
-        return replay_stream(*recorded, dialled);
-    auto const same_life = [&](node_index i, std::uint32_t life) { return up(i) && residents_[i].self.life == life; };
-    intruder::shot const shot = intruder_.forge(residents_.size(), noise_, same_life);
-    if (shot.to == nobody || !up(shot.to) || is_paused(shot.to) || is_deaf(shot.to)) return;
-    // A node that gets a packet of an earlier run of its own asks once whether there is a copy of it.
-    if (shot.kind == noise_kind::replayed && shot.from == endpoint_of(shot.to)) return;
-    ++stats_.noise;
-    deliver_unauthentic(shot.to, shot.from, byte_span{noise_}.first(shot.size), to_string(shot.kind),
-                        shot.kind == noise_kind::replayed);
-}
-
-template <SimulatedNode Node>
-void world<Node>::replay_stream(intruder::recorded_stream const& recorded, node_index to) {
-    if (!up(to) || is_paused(to) || is_deaf(to) || twin_of(to) != nullptr) return;
-    resident_type& r = residents_[to];
-    time_point const now = r.clock.to_node(now_);
-    if (r.node->next_deadline() <= now) return; // it may do on any input what its timer is due for
-    ++stats_.noise;
-    std::uint64_t const state = audit_.digest(*r.node, false);
-    auto const id = r.node->on_stream_accepted(intruder_.stranger(), now, out_);
-    std::size_t sent = 0, answered = 0;
-    bool closed = !id, other = false;
-    for (std::size_t k = 0; !closed && k < recorded.frames.size(); ++k) {
-        std::vector<std::byte> frame = recorded.frames[k];
-        sent += frame.size();
-        r.node->on_stream_frame(*id, frame, now, out_);
-        for (std::size_t i = 0; i < out_.size(); ++i)
-            closed = closed || out_[i].kind == gossip::action_kind::close_stream;
-    }
-    if (!closed) r.node->on_stream_closed(*id, std::nullopt, now, out_);
-    for (std::size_t i = 0; i < out_.size(); ++i) {
-        gossip::action const a = out_[i];
-        if (a.kind == gossip::action_kind::send_frame && a.stream == *id)
-            answered += a.bytes.size() - wire::stream_prefix;
-        else
-            other = other || a.kind != gossip::action_kind::close_stream || a.stream != *id;
-    }
-    out_.clear();
-    if (other || audit_.digest(*r.node, false) != state)
-        audit_.violate(to, property::replay_is_nothing, "a replayed stream changed something");
-    if (answered > sent) audit_.violate(to, property::replay_is_nothing, "a replayed stream got more than it sent");
-    settle(to, call_reason::other);
-}
-
 // ---- Streams, between the stream layer and the nodes ----------------------------------------------------------------
 
 template <SimulatedNode Node>
@@ -266,7 +187,7 @@ void world<Node>::send_frame(node_index i, gossip::stream_id stream, byte_view b
     ++r.stats.frames_sent;
     r.stats.frame_bytes_sent += bytes.size();
     ++stats_.frames_sent;
-    work_ += options_.cpu.packet;
+    for (auto const& hooks : hooks_) hooks->on_send(i, nobody);
     stats_.frame_bytes_sent += bytes.size();
     if (bytes.size() < 4 || bytes.size() > byte_pool::max_size ||
         load_big<std::uint32_t>(bytes.data()) != bytes.size() - 4) {
@@ -278,7 +199,7 @@ void world<Node>::send_frame(node_index i, gossip::stream_id stream, byte_view b
 
 template <SimulatedNode Node>
 void world<Node>::tell_opened(node_index i, gossip::stream_id stream) {
-    work_ += options_.cpu.handshake;
+    for (auto const& hooks : hooks_) hooks->on_handshake(i, stream, false);
     enter(i, {elapsed(), trace_kind::dial_opened, nobody, i, 0, static_cast<std::uint64_t>(stream)},
           [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_opened(stream, now, out); });
 }
@@ -294,21 +215,20 @@ bool world<Node>::tell_accepted(node_index i, node_index dialer, std::uint32_t c
           [&](Node& n, time_point now, gossip::outbox& out) {
               auto const id = n.on_stream_accepted(from, now, out);
               taken = id.has_value();
-              if (!taken || &out != &out_) return;
-              work_ += options_.cpu.handshake;
+              if (!taken || &out != &out_) return; // a hook may repeat the call on a twin of the node
               streams_.bind(connection, *id);
-              if (intruder_.active()) intruder_.overhear_stream(i, residents_[i].self.life, *id);
+              for (auto const& hooks : hooks_) hooks->on_handshake(i, *id, true);
           });
     return taken;
 }
 
 template <SimulatedNode Node>
 void world<Node>::tell_frame(node_index i, gossip::stream_id stream, node_index from, byte_span bytes) {
-    if (intruder_.active()) intruder_.overhear_frame(i, residents_[i].self.life, stream, bytes);
-    enter(i, {elapsed(), trace_kind::frame, from, i, static_cast<std::uint32_t>(bytes.size()), hash_bytes(bytes)},
-          [&](Node& n, time_point now, gossip::outbox& out) {
-              n.on_stream_frame(stream, input_for(out, bytes), now, out);
-          });
+    for (auto const& hooks : hooks_) hooks->before_frame(i, stream, bytes);
+    enter(
+        i, {elapsed(), trace_kind::frame, from, i, static_cast<std::uint32_t>(bytes.size()), hash_bytes(bytes)},
+        [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_frame(stream, bytes, now, out); },
+        call_reason::other, bytes);
 }
 
 template <SimulatedNode Node>

@@ -32,7 +32,7 @@ TEST_CASE("every kind can be drawn, carried out and written down, and is over wh
             CHECK(drawn.code().find("world.at(") == 0);
             if (i == 0) lines.insert(drawn.code().substr(drawn.code().find("{ ")));
             toy::world w{{.seed = 3, .invariants = {.enabled = false}}, toy::make};
-            w.allow_snapshot(drawn.node);
+            sim::snapshots_of(w).allow(drawn.node);
             w.spawn_many(6);
             sim::hosts hosts{w};
             w.at(drawn.when, [&] { drawn.carry_out(w, hosts); });

@@ -22,7 +22,7 @@ namespace {
 
 struct stressed_toys : toy::world {
     explicit stressed_toys(std::size_t count) : toy::world{{.seed = 4}, toy::make} {
-        allow_snapshot(1);
+        sim::snapshots_of(*this).allow(1);
         spawn_many(count);
         run_for(10s);
     }
@@ -79,12 +79,12 @@ TEST_CASE("a mass failure leaves one node in twenty, and at least two") {
 TEST_CASE("starvation limits the CPU for a while") {
     stressed_toys w{3};
     sim::starve(w, 1, 1, 5s);
-    CHECK(w.cpu_limited(1));
-    CHECK_FALSE(w.cpu_limited(0));
+    CHECK(sim::cpu_of(w).is_limited(1));
+    CHECK_FALSE(sim::cpu_of(w).is_limited(0));
     sim::starve_host(w, 100, 5s);
-    CHECK(w.cpu_limited(0));
+    CHECK(sim::cpu_of(w).is_limited(0));
     w.run_for(5s);
-    CHECK_FALSE(w.cpu_limited(1));
+    CHECK_FALSE(sim::cpu_of(w).is_limited(1));
 }
 
 TEST_CASE("a reverted node forgets what it learnt after the snapshot, and learns it again") {
@@ -98,7 +98,7 @@ TEST_CASE("a reverted node forgets what it learnt after the snapshot, and learns
         w.run_for(1ns);
         CHECK_FALSE(w.counts(1, late));
         CHECK(w.counts(1, 2));
-        CHECK(w.reverted_at(1) == w.elapsed());
+        CHECK(sim::snapshots_of(w).reverted_at(1) == w.elapsed());
         CHECK(w.clock_of(1) - taken_at == (clock == sim::revert_clock::shows_gap ? 20s : 0s));
         w.run_for(10s);
         CHECK(w.counts(1, late));
@@ -122,14 +122,14 @@ TEST_CASE("the streams in a snapshot break after the revert") {
 
 TEST_CASE("a snapshot has to be allowed, and is good for one revert within its run") {
     stressed_toys w{2};
-    CHECK_FALSE(w.take_snapshot(0));
-    CHECK_FALSE(w.revert(1));
-    CHECK(w.take_snapshot(1));
-    CHECK(w.revert(1));
-    CHECK_FALSE(w.revert(1));
-    REQUIRE((w.crash(1) && w.restart(1) && w.take_snapshot(1)));
+    CHECK_FALSE(sim::snapshots_of(w).take(0));
+    CHECK_FALSE(sim::snapshots_of(w).revert(1));
+    CHECK(sim::snapshots_of(w).take(1));
+    CHECK(sim::snapshots_of(w).revert(1));
+    CHECK_FALSE(sim::snapshots_of(w).revert(1));
+    REQUIRE((w.crash(1) && w.restart(1) && sim::snapshots_of(w).take(1)));
     REQUIRE((w.crash(1) && w.restart(1)));
-    CHECK_FALSE(w.revert(1));
+    CHECK_FALSE(sim::snapshots_of(w).revert(1));
 }
 
 TEST_CASE("stress only adds to the plan of a seed, and eight seeds cover all its kinds") {
@@ -144,5 +144,5 @@ TEST_CASE("stress only adds to the plan of a seed, and eight seeds cover all its
     for (std::string const kind : {"short_lives", "go_deaf", "flap_deaf", "heavy_tailed_outages", "fail_most", "starve",
                                    "starve_host", "revert"})
         CHECK(programs.find("sim::incident_kind::" + kind + ",") != std::string::npos);
-    CHECK(programs.find("world.allow_snapshot(") != std::string::npos);
+    CHECK(programs.find("sim::snapshots_of(world).allow(") != std::string::npos);
 }

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // An attacker without the network key: sends random, truncated, altered, padded and replayed packets.
-#ifndef PEERKIT_SIM_DETAIL_INTRUDER_HPP
-#define PEERKIT_SIM_DETAIL_INTRUDER_HPP
+#ifndef PEERKIT_TESTS_SUPPORT_SIM_INTRUDER_HPP
+#define PEERKIT_TESTS_SUPPORT_SIM_INTRUDER_HPP
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
@@ -9,13 +9,19 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/sim/trace.hpp>
+#include <peerkit/sim/world.hpp>
+#include <peerkit/wire/stream.hpp>
+#include <support/sim/snapshots.hpp>
+#include <support/sim/world_extension.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -28,9 +34,8 @@ namespace sim {
 ///
 /// @par Example
 /// @code
-/// auto options = sim::options_for(nodes, 42);
-/// options.intruder.packets_per_second = 100;
-/// sim::default_world attacked{options, nodes};
+/// sim::default_world attacked{sim::options_for(nodes, 42), nodes};
+/// sim::intrude(attacked, {.packets_per_second = 100});
 /// @endcode
 struct intruder_options {
     std::uint32_t packets_per_second = 0; ///< to the whole cluster; 0 switches it off
@@ -56,7 +61,7 @@ enum class noise_kind : std::uint8_t { random, random_body, truncated, altered, 
     return "unknown";
 }
 
-/// Makes the packets of the attacker; `world` delivers them. Tests set `intruder_options`.
+/// Makes the packets of the attacker; `intrusion` delivers them. Tests call `intrude`.
 ///
 /// @par Example
 /// @code
@@ -220,6 +225,128 @@ private:
     std::vector<recorded_stream> streams_;
     std::size_t next_stream_ = 0;
 };
+
+namespace detail {
+
+/// Datagrams that a node has read, if it counts them, without those whose answers it refused.
+template <typename Node>
+[[nodiscard]] std::optional<std::int64_t> datagrams_taken(Node const& node) noexcept {
+    if constexpr (requires { node.counters().refused(gossip::gossip_error::unexpected_ack); }) {
+        gossip::counters const& c = node.counters();
+        return static_cast<std::int64_t>(c.datagrams_accepted - c.refused(gossip::gossip_error::unexpected_ack));
+    }
+    return std::nullopt;
+}
+
+} // namespace detail
+
+/// Shows the traffic of a world to an `intruder`, delivers its packets, and checks that they have no effect.
+template <SimulatedNode Node>
+class intrusion final : public detail::world_extension<Node> {
+public:
+    intrusion(world<Node>& extended, intruder_options const& options)
+        : detail::world_extension<Node>{extended}, intruder_{options, this->extension_seed()} {
+        if (!intruder_.active()) return;
+        this->mark_intruded();
+        schedule_noise();
+    }
+
+    /// Returns how many packets and streams of the intruder have reached a node.
+    [[nodiscard]] std::uint64_t delivered() const noexcept { return delivered_; }
+
+private:
+    void before_datagram(node_index to, node_index from, ip_endpoint const& source, byte_view bytes,
+                         bool is_damaged) override {
+        resident<Node> const& r = this->resident_of(to);
+        bool const overheard = intruder_.active() && !is_damaged && this->resident_of(from).honest() &&
+                               intruder_.overhear(to, r.self.life, source, bytes);
+        taken_before_ = overheard ? detail::datagrams_taken(*r.node) : std::nullopt;
+    }
+    void after_datagram(node_index to) override {
+        // What its receiver could not read yet may count when it comes again, and so may the answer of a member whose
+        // record it did not have.
+        if (taken_before_ && this->owner().up(to) && detail::datagrams_taken(this->owner().node(to)) <= taken_before_)
+            intruder_.forget_last();
+    }
+    void on_handshake(node_index i, gossip::stream_id stream, bool is_inbound) override {
+        if (is_inbound && intruder_.active()) intruder_.overhear_stream(i, this->owner().life(i), stream);
+    }
+    void before_frame(node_index i, gossip::stream_id stream, byte_view bytes) override {
+        intruder_.overhear_frame(i, this->owner().life(i), stream, bytes);
+    }
+
+    [[nodiscard]] bool is_listening(node_index i) const noexcept {
+        return this->owner().up(i) && !this->resident_of(i).suspended() && !this->is_deaf(i);
+    }
+    [[nodiscard]] bool has_twin(node_index i) const noexcept {
+        auto const* const images = detail::world_extension<Node>::template find<snapshots<Node>>(this->owner());
+        return images != nullptr && images->twin_of(i) != nullptr;
+    }
+    void schedule_noise() {
+        this->owner().after(intruder_.interval(), [this] { make_noise(); });
+    }
+    void make_noise() {
+        schedule_noise();
+        world<Node> const& target = this->owner();
+        if (target.size() == 0) return;
+        node_index dialled = nobody;
+        if (auto const* const recorded = intruder_.draw_stream(target.size(), dialled))
+            return replay_stream(*recorded, dialled);
+        auto const same_life = [&](node_index i, std::uint32_t life) { return target.up(i) && target.life(i) == life; };
+        intruder::shot const shot = intruder_.forge(target.size(), noise_, same_life);
+        if (shot.to == nobody || !is_listening(shot.to)) return;
+        // A node that gets a packet of an earlier run of its own asks once whether there is a copy of it.
+        if (shot.kind == noise_kind::replayed && shot.from == target.endpoint_of(shot.to)) return;
+        ++delivered_;
+        this->deliver_unauthentic(shot.to, shot.from, byte_span{noise_}.first(shot.size), to_string(shot.kind),
+                                  shot.kind == noise_kind::replayed);
+    }
+    /// Replays a recorded stream to node `to`. It must change nothing, and receive no more bytes than it sends.
+    void replay_stream(intruder::recorded_stream const& recorded, node_index to) {
+        if (!is_listening(to) || has_twin(to)) return;
+        Node& receiver = *this->resident_of(to).node;
+        time_point const local_now = this->owner().clock_of(to);
+        if (receiver.next_deadline() <= local_now) return; // it may do on any input what its timer is due for
+        ++delivered_;
+        audit<Node>& checks = this->world_audit();
+        gossip::outbox& out = this->actions();
+        std::uint64_t const state = checks.digest(receiver, false);
+        auto const id = receiver.on_stream_accepted(intruder_.stranger(), local_now, out);
+        std::size_t sent = 0, answered = 0;
+        bool closed = !id, other = false;
+        for (std::size_t k = 0; !closed && k < recorded.frames.size(); ++k) {
+            std::vector<std::byte> frame = recorded.frames[k];
+            sent += frame.size();
+            receiver.on_stream_frame(*id, frame, local_now, out);
+            for (std::size_t i = 0; i < out.size(); ++i)
+                closed = closed || out[i].kind == gossip::action_kind::close_stream;
+        }
+        if (!closed) receiver.on_stream_closed(*id, std::nullopt, local_now, out);
+        for (std::size_t i = 0; i < out.size(); ++i) {
+            gossip::action const a = out[i];
+            if (a.kind == gossip::action_kind::send_frame && a.stream == *id)
+                answered += a.bytes.size() - wire::stream_prefix;
+            else
+                other = other || a.kind != gossip::action_kind::close_stream || a.stream != *id;
+        }
+        out.clear();
+        if (other || checks.digest(receiver, false) != state)
+            checks.violate(to, property::replay_is_nothing, "a replayed stream changed something");
+        if (answered > sent) checks.violate(to, property::replay_is_nothing, "a replayed stream got more than it sent");
+        this->settle(to);
+    }
+
+    intruder intruder_;
+    std::optional<std::int64_t> taken_before_; ///< set while a datagram that the intruder has recorded is delivered
+    std::array<std::byte, limits::datagram> noise_{};
+    std::uint64_t delivered_ = 0;
+};
+
+/// Adds an intruder to a world. A world has only one, so a second call returns the first.
+template <SimulatedNode Node>
+intrusion<Node> const& intrude(world<Node>& target, intruder_options const& options) {
+    return detail::world_extension<Node>::template attach<intrusion<Node>>(target, options);
+}
 
 } // namespace sim
 PEERKIT_END_NAMESPACE

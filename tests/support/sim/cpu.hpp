@@ -1,29 +1,31 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The CPU model of a simulated cluster: what a node's work costs, and how long it waits for a processor.
-#ifndef PEERKIT_SIM_DETAIL_CPU_HPP
-#define PEERKIT_SIM_DETAIL_CPU_HPP
+#ifndef PEERKIT_TESTS_SUPPORT_SIM_CPU_HPP
+#define PEERKIT_TESTS_SUPPORT_SIM_CPU_HPP
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/detail/virtual_time.hpp>
 #include <peerkit/sim/trace.hpp>
+#include <peerkit/sim/world.hpp>
+#include <support/sim/world_extension.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
-/// The CPU time that each operation of a node costs. It delays nodes only after `world::set_cpu` or
-/// `world::set_host_cpu` has set a limit.
+/// The CPU time that each operation of a node costs. It delays nodes only after `cpu_model::set_limit` or
+/// `cpu_model::set_host_limit` has set a limit.
 ///
 /// @par Example
 /// @code
-/// auto options = sim::options_for(nodes, 42);
-/// options.cpu.signature_check = 200us; // a slower processor
+/// sim::cpu_of(world, {.signature_check = 200us}); // a slower processor
 /// @endcode
 struct cpu_costs {
     duration input = std::chrono::microseconds{30};           ///< any call into a node
@@ -190,6 +192,110 @@ private:
 };
 
 } // namespace detail
+
+/// Charges the nodes of a world for their work, and suspends those that wait for the CPU; see `cpu_of`.
+template <SimulatedNode Node>
+class cpu_model final : public detail::world_extension<Node> {
+public:
+    cpu_model(world<Node>& extended, cpu_costs const& costs)
+        : detail::world_extension<Node>{extended}, costs_{costs}, scheduler_{costs.slice} {}
+
+    /// Makes all machines share that many thousandths of a core fairly; 0 lifts the limit. A node that has used more
+    /// than its share waits for the CPU: its timers and packets wait as if it were paused, but `world::call` still works
+    /// and its kernel completes TCP handshakes. See `cpu_costs`.
+    void set_host_limit(std::uint32_t millicores) {
+        scheduler().set_host_limit(millicores, this->now());
+        schedule_wakeup();
+    }
+    /// Limits one machine to that many thousandths of a core, for all its runs and in addition to the limit of the
+    /// host; 0 lifts the limit. The node must exist.
+    void set_limit(node_index i, std::uint32_t millicores) {
+        scheduler().set_limit(i, millicores, this->now());
+        schedule_wakeup();
+    }
+
+    /// Returns true if the machine of the node or the host has a CPU limit.
+    [[nodiscard]] bool is_limited(node_index i) { return scheduler().is_limited(i); }
+    /// Returns true if the node is waiting for the CPU. This is independent of `world::paused`.
+    [[nodiscard]] bool is_waiting(node_index i) const noexcept { return this->resident_of(i).waits_for_cpu; }
+    /// Returns the CPU time that all nodes, or one of them, have used since this model was attached.
+    /// @{
+    [[nodiscard]] duration time_used() const noexcept { return total_used_; }
+    [[nodiscard]] duration time_used(node_index i) const noexcept { return i < used_.size() ? used_[i] : duration{}; }
+    /// @}
+
+private:
+    /// Returns the scheduler, after adding the machines that are new.
+    [[nodiscard]] detail::cpu_scheduler& scheduler() {
+        while (used_.size() < this->owner().size()) {
+            used_.emplace_back();
+            scheduler_.add();
+        }
+        return scheduler_;
+    }
+
+    void on_send(node_index i, node_index to) override {
+        work_ += costs_.packet;
+        charge_key_agreement(i, to);
+    }
+    void before_datagram(node_index i, node_index from, ip_endpoint const&, byte_view, bool) override {
+        charge_key_agreement(i, from);
+    }
+    void on_handshake(node_index, gossip::stream_id, bool) override { work_ += costs_.handshake; }
+    /// Charges a node for the call that has just ended, and suspends it if it has to wait for the CPU.
+    void after_call(node_index i, std::uint64_t signature_checks) override {
+        detail::cpu_scheduler& cpu = scheduler();
+        duration const work = std::exchange(work_, {}) + costs_.input +
+                              costs_.signature_check * static_cast<duration::rep>(signature_checks);
+        used_[i] += work;
+        total_used_ += work;
+        if (!cpu.is_limited(i) || !cpu.charge(i, work, this->now())) return;
+        this->resident_of(i).waits_for_cpu = true;
+        this->disarm(i);
+        this->world_audit().disturb();
+        this->world_audit().impair();
+        schedule_wakeup();
+    }
+    void on_end(node_index i) override {
+        scheduler().end_run(i, this->now());
+        if (wakeup_ != never) schedule_wakeup();
+    }
+
+    void charge_key_agreement(node_index i, node_index peer) {
+        if (is_limited(i) && peer != nobody && scheduler_.agrees_key(i, peer)) work_ += costs_.key_agreement;
+    }
+    void schedule_wakeup() {
+        // New work only postpones wake-ups, so an earlier event that is already scheduled will do.
+        time_point const next = std::max(this->now(), scheduler_.next_time());
+        if (next >= wakeup_) return;
+        wakeup_ = next;
+        this->owner().at(next.time_since_epoch(), [this] { wake_up(); });
+    }
+    void wake_up() {
+        time_point const due = this->now();
+        if (due != wakeup_) return;
+        for (node_index i = scheduler_.take_runnable(due); i != nobody; i = scheduler_.take_runnable(due)) {
+            this->resident_of(i).waits_for_cpu = false;
+            this->catch_up(i);
+        }
+        wakeup_ = never;
+        schedule_wakeup();
+    }
+
+    cpu_costs costs_;
+    detail::cpu_scheduler scheduler_;
+    time_point wakeup_ = never;  ///< when `wake_up` is due
+    duration work_{};            ///< of the present call, so far
+    std::vector<duration> used_; ///< by node
+    duration total_used_{};
+};
+
+/// Returns the CPU model of a world. The first call attaches it, and only that call's `costs` count.
+template <SimulatedNode Node>
+cpu_model<Node>& cpu_of(world<Node>& extended, cpu_costs const& costs = {}) {
+    return detail::world_extension<Node>::template attach<cpu_model<Node>>(extended, costs);
+}
+
 } // namespace sim
 PEERKIT_END_NAMESPACE
 

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of sim/detail/intruder.hpp.
-#include <peerkit/sim/detail/intruder.hpp>
+// Tests of sim/intruder.hpp.
+#include <support/sim/intruder.hpp>
 
 #include <doctest/doctest.h>
 

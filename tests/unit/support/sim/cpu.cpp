@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of sim/detail/cpu.hpp, on its own and in a world of toy nodes.
-#include <peerkit/sim/detail/cpu.hpp>
+// Tests of sim/cpu.hpp, on its own and in a world of toy nodes.
+#include <support/sim/cpu.hpp>
 
 #include <doctest/doctest.h>
 
@@ -32,10 +32,11 @@ struct three_machines : sim::detail::cpu_scheduler {
 
 /// Node 1 has worked for 10 ms at a hundredth of a core, so it waits for about a second.
 struct starved_pair : toy::world {
-    starved_pair() : toy::world{{.seed = 2, .cpu = {.input = 10ms}}, toy::make} {
+    starved_pair() : toy::world{{.seed = 2}, toy::make} {
+        auto& cpu = sim::cpu_of(*this, {.input = 10ms});
         spawn_many(2);
         run_for(5s);
-        set_cpu(1, 10);
+        cpu.set_limit(1, 10);
         call(1, [](toy::node& n, time_point, gossip::outbox& out) {
             n.logs = true;
             n.dial(7, sim::population<toy::node>::endpoint_of(0), out);
@@ -93,39 +94,41 @@ TEST_CASE("a key is agreed once for each pair of runs") {
 
 TEST_CASE("without a limit, work is counted but changes nothing") {
     toy::world cheap{{.seed = 2}, toy::make};
-    toy::world costly{{.seed = 2, .cpu = {.input = 1s}}, toy::make};
+    toy::world costly{{.seed = 2}, toy::make};
+    auto const& cpu = sim::cpu_of(cheap);
+    sim::cpu_of(costly, {.input = 1s});
     for (toy::world* const w : {&cheap, &costly}) {
         w->spawn_many(4);
         w->run_for(10s);
     }
     CHECK(cheap.trace_hash() == costly.trace_hash());
     sim::node_statistics const& counts = cheap.statistics(1);
-    CHECK(counts.cpu_time == 30us * counts.calls + 15us * counts.datagrams_sent);
-    CHECK(cheap.statistics().cpu_time > counts.cpu_time);
+    CHECK(cpu.time_used(1) == 30us * counts.calls + 15us * counts.datagrams_sent);
+    CHECK(cpu.time_used() > cpu.time_used(1));
 }
 
 TEST_CASE("a saturated host does the work that its limit allows, and recovers when the limit is lifted") {
-    toy::world w{{.seed = 2, .cpu = {.input = 2ms}}, toy::make};
-    w.set_host_cpu(10);
+    toy::world w{{.seed = 2}, toy::make};
+    sim::cpu_of(w, {.input = 2ms}).set_host_limit(10);
     w.spawn_many(8);
     w.run_for(100s);
-    CHECK(w.statistics().cpu_time > 950ms);
-    CHECK(w.statistics().cpu_time < 1050ms);
+    CHECK(sim::cpu_of(w).time_used() > 950ms);
+    CHECK(sim::cpu_of(w).time_used() < 1050ms);
     CHECK(w.node(0).ticked_late > 1s);
-    w.set_host_cpu(0);
+    sim::cpu_of(w).set_host_limit(0);
     w.run_for(0s);
-    for (sim::node_index i = 0; i < w.size(); ++i) CHECK_FALSE(w.waits_for_cpu(i));
+    for (sim::node_index i = 0; i < w.size(); ++i) CHECK_FALSE(sim::cpu_of(w).is_waiting(i));
 }
 
 TEST_CASE("waiting for the CPU is not a pause, and the kernel completes TCP handshakes meanwhile") {
     starved_pair w;
     w.run_for(500ms);
-    CHECK(w.waits_for_cpu(1));
+    CHECK(sim::cpu_of(w).is_waiting(1));
     CHECK_FALSE(w.paused(1));
     CHECK_FALSE(w.resume(1));
     CHECK(w.open_streams(0) == 1);
     CHECK(w.node(1).log.empty());
-    w.set_cpu(1, 0);
+    sim::cpu_of(w).set_limit(1, 0);
     w.run_for(0s);
     CHECK(w.node(1).logged("opened 7") == 1);
     CHECK(w.violation_count() == 0);
@@ -135,7 +138,7 @@ TEST_CASE("a paused node stays suspended when its turn on the CPU comes") {
     starved_pair w;
     REQUIRE(w.pause(1));
     w.run_for(5s);
-    CHECK_FALSE(w.waits_for_cpu(1));
+    CHECK_FALSE(sim::cpu_of(w).is_waiting(1));
     CHECK(w.node(1).log.empty());
     REQUIRE(w.resume(1));
     w.run_for(0s);
