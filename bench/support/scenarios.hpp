@@ -44,7 +44,7 @@ struct as_shipped {
 /// The same with another failure detector.
 template <typename Detector>
 struct detector_kit {
-    using policies = sim::policies_with<Detector>;
+    using policies = sim::default_policies::with_detector<Detector>;
 };
 struct plain_swim : detector_kit<gossip::plain_swim> {
     static constexpr char const* name = "plain-swim";

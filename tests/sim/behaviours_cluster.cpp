@@ -17,15 +17,18 @@ using namespace peerkit;
 
 namespace {
 
+template <typename Detector>
+using world_with = sim::world<node::node_logic<sim::default_policies::with_detector<Detector>>>;
+
 using shipped = sim::default_policies::detector;
 
 /// `count` nodes, each of which knows of the one before it only.
 template <typename Detector>
-struct chain : sim::world_with<Detector> {
-    using nodes = sim::basic_nodes<sim::policies_with<Detector>>;
+struct chain : world_with<Detector> {
+    using nodes = sim::basic_nodes<sim::default_policies::with_detector<Detector>>;
 
     explicit chain(node_index count, std::uint64_t seed)
-        : sim::world_with<Detector>{sim::options_for(nodes{}, seed), nodes{}} {
+        : world_with<Detector>{sim::options_for(nodes{}, seed), nodes{}} {
         for (node_index i = 0; i < count; ++i) {
             this->set_seeds(i == 0 ? std::vector<node_index>{} : std::vector<node_index>{i - 1});
             this->spawn();

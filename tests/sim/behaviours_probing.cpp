@@ -32,8 +32,8 @@ gossip::tunables probing_only() {
 
 /// An engine with `Detector` among puppets.
 template <typename Detector>
-struct watched : basic_stage<gossip::engine<sim::policies_with<Detector>>> {
-    using base = basic_stage<gossip::engine<sim::policies_with<Detector>>>;
+struct watched : basic_stage<gossip::engine<sim::default_policies::with_detector<Detector>>> {
+    using base = basic_stage<gossip::engine<sim::default_policies::with_detector<Detector>>>;
     explicit watched(gossip::tunables const& t = probing_only()) : base{options(t)} {
         this->start();
         this->polite = false;

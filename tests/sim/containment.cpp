@@ -141,11 +141,11 @@ TEST_CASE("a restart clears a member's flap history") {
 }
 
 TEST_CASE("a custom detector sees the suspect's record and history") {
-    peerkit::sim::basic_nodes<peerkit::sim::policies_with<patient_with_edges>> nodes;
+    peerkit::sim::basic_nodes<peerkit::sim::default_policies::with_detector<patient_with_edges>> nodes;
     nodes.describe = [](peerkit::sim::birth const& b, peerkit::description& self) {
         if (b.index >= 6) self.roles = {"edge"};
     };
-    peerkit::sim::world_with<patient_with_edges> world{peerkit::sim::options_for(nodes, 6), nodes};
+    peerkit::sim::world<decltype(nodes)::node_type> world{peerkit::sim::options_for(nodes, 6), nodes};
     world.spawn_many(8);
     world.run_for(20s);
     cut_off(world, 7, 5s);

@@ -11,7 +11,7 @@ using namespace scenario;
 
 namespace {
 
-using beating = peerkit::sim::policies_with<peerkit::gossip::heartbeat>;
+using beating = peerkit::sim::default_policies::with_detector<peerkit::gossip::heartbeat>;
 
 struct beating_cluster : peerkit::sim::world<peerkit::node::node_logic<beating>> {
     using world = peerkit::sim::world<peerkit::node::node_logic<beating>>;

@@ -62,7 +62,7 @@ TEST_CASE("a node that does not do what its host asks of it is caught, and named
 }
 
 TEST_CASE("a liar that brings somebody down is noticed: plain SWIM believes hearsay") {
-    using hearsay = sim::policies_with<gossip::plain_swim>;
+    using hearsay = sim::default_policies::with_detector<gossip::plain_swim>;
     auto const v = run<sim::insider<hearsay>>(with(sim::incident_kind::lie), sim::basic_nodes<hearsay>{});
     CHECK(v.broken == sim::property::liars_bring_down_nobody);
 }

@@ -4,6 +4,7 @@
 
 #include <peerkit/node/key_rotation.hpp>
 #include <peerkit/wire/detail/key_message.hpp>
+#include <support/sim/hosts.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,6 +2,8 @@
 // Scenarios: user data reaches whom it is for, once, whatever the weather; floods and recordings do not get through.
 #include "support.hpp"
 
+#include <support/sim/hosts.hpp>
+
 #include <doctest/doctest.h>
 
 #include <algorithm>

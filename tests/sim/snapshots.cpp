@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <peerkit/wire/envelope.hpp>
+#include <support/sim/hosts.hpp>
 #include <support/sim/snapshots.hpp>
 
 #include <cstddef>

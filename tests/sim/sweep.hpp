@@ -3,6 +3,7 @@
 #ifndef PEERKIT_TESTS_SIM_SWEEP_HPP
 #define PEERKIT_TESTS_SIM_SWEEP_HPP
 
+#include <support/sim/hosts.hpp>
 #include <support/sim/insider.hpp>
 #include <support/sim/plan.hpp>
 #include <support/sim/shrink.hpp>

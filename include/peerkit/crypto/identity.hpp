@@ -54,10 +54,6 @@ public:
     /// Accepts exactly the signatures that `crypto_sign_verify_detached` of libsodium accepts.
     [[nodiscard]] PEERKIT_DECL static bool verify(node_id const& id, byte_view message, byte_view given) noexcept;
 
-    /// Returns whether an id is a proper Ed25519 public key: a point of the main subgroup. Takes about as long as
-    /// `verify`. Call it when an id is read from a configuration or trusted for the first time, not for each signature.
-    [[nodiscard]] PEERKIT_DECL static bool admissible(node_id const& id) noexcept;
-
     /// Returns the 32 secret bytes, for a key file.
     [[nodiscard]] PEERKIT_DECL secret_bytes<seed_size> seed() const noexcept;
 

@@ -29,10 +29,6 @@ using default_policies = gossip::policies<crypto::fake_identity, crypto::fake_se
 /// What `net::node` runs on sockets, here without I/O.
 using default_node = node::node_logic<default_policies>;
 
-/// The same policies with another failure detector.
-template <typename Detector>
-using policies_with = default_policies::with_detector<Detector>;
-
 /// Makes the nodes of a `world`. Change its members before you create the cluster.
 ///
 /// @par Example
@@ -104,9 +100,6 @@ using default_nodes = basic_nodes<default_policies>;
 
 /// A simulated cluster of peerkit's own nodes.
 using default_world = world<default_node>;
-/// The same with another failure detector. `basic_nodes<policies_with<Detector>>` makes its nodes.
-template <typename Detector>
-using world_with = world<node::node_logic<policies_with<Detector>>>;
 
 /// Returns options for a cluster of these nodes, with the limits of `invariant_options` that follow from their
 /// tunables.

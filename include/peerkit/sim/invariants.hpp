@@ -58,7 +58,6 @@ struct invariant_options {
     /// How many members are compared per call into a node, on average. This decides what the checks cost. The member
     /// list of a node is always compared as a whole, as soon as enough calls were made. 0: only the cheap checks.
     std::uint32_t views_per_call = 2;
-    std::size_t max_datagram = limits::datagram;
     std::size_t max_members = 0;            ///< members in the list of a node, dead ones included
     std::size_t max_streams = 0;            ///< streams of a node
     std::uint32_t replies_per_datagram = 0; ///< datagrams that a node sends because of a received one
@@ -121,15 +120,6 @@ struct objection {
     // One ping and one ack, and a tenth for comparisons and what is called without being alive.
     auto const calls = 2 * t.contacts * static_cast<std::uint32_t>(1000 * t.probe_period / t.contact_period);
     o.quiet_per_mille = 2200 + calls;
-    return o;
-}
-
-/// Returns the limits for nodes that also send messages and entries, which their timers do.
-[[nodiscard]] constexpr invariant_options invariants_with_user_data(gossip::tunables const& t) noexcept {
-    invariant_options o = invariants_of(t);
-    auto const rounds = static_cast<std::uint32_t>(t.probe_period / t.message_interval) + 2;
-    o.timer_datagrams += rounds * 24U + static_cast<std::uint32_t>(t.max_requests) * 4U;
-    o.datagram_bytes += limits::datagram * std::uint64_t{rounds * 24U};
     return o;
 }
 

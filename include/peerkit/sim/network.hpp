@@ -88,12 +88,6 @@ public:
         }
         ++changes_;
     }
-    /// Gives the link from `from` to `to` the default conditions again.
-    void clear_link(node_index from, node_index to) {
-        auto const at = find_link(links_, key(from, to));
-        if (at != links_.end() && at->link == key(from, to)) links_.erase(at);
-        ++changes_;
-    }
     /// Sets how much of what a node receives, or sends, gets lost in addition to the loss of the links, in millionths.
     /// @{
     void set_ingress_loss(node_index node, std::uint32_t loss) {

@@ -13,9 +13,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
-/// The number of event kinds: one more than the last `gossip::event_kind`.
-using gossip::event_kind_count;
-
 /// What one node did, over all its runs.
 struct node_statistics {
     std::uint64_t calls = 0; ///< calls into the node
@@ -51,13 +48,12 @@ struct world_statistics {
     std::uint64_t nobody_there = 0; ///< datagrams to nodes that were down, and to addresses without a node
     std::uint64_t buffer_full = 0;  ///< datagrams dropped because the socket buffer of a paused node was full
     std::uint64_t dials = 0;
-    std::uint64_t streams_failed = 0; ///< ends of streams that closed with an error
     std::uint64_t frames_sent = 0;
     std::uint64_t frame_bytes_sent = 0;
     std::uint64_t crashes = 0;
     std::uint64_t restarts = 0;
     std::uint64_t pauses = 0;
-    std::array<std::uint64_t, event_kind_count> events{}; ///< by `gossip::event_kind`
+    std::array<std::uint64_t, gossip::event_kind_count> events{}; ///< by `gossip::event_kind`
 
     /// Returns how many events of that kind all nodes reported.
     [[nodiscard]] std::uint64_t count(gossip::event_kind kind) const noexcept {

@@ -84,8 +84,8 @@ public:
     /// Creates a cluster without nodes. `make` makes the node whenever one starts.
     world(world_options const& options, factory make)
         : options_{options}, make_{std::move(make)}, seeds_{options.seed}, network_rng_{seeds_.split()},
-          script_rng_{seeds_.split()}, extension_seed_{seeds_()}, trace_{options.trace_lines},
-          streams_{*this, options.streams}, audit_{options.invariants, residents_, options.max_violations} {
+          script_rng_{seeds_.split()}, extension_seed_{seeds_()},
+          audit_{options.invariants, residents_, max_violations} {
         net_.set_default(options.link);
     }
     world(world const&) = delete;
@@ -398,7 +398,7 @@ public:
     [[nodiscard]] std::size_t open_streams(node_index i) const noexcept { return streams_.count(i); }
     /// Returns how many connections the cluster has, in any state.
     [[nodiscard]] std::size_t connections() const noexcept { return streams_.connections(); }
-    /// Returns the violations of invariants so far, at most `world_options::max_violations`.
+    /// Returns the violations of invariants so far, at most the first 32.
     [[nodiscard]] std::vector<violation> const& violations() const noexcept { return audit_.violations(); }
     /// Returns the number of all violations so far.
     [[nodiscard]] std::uint64_t violation_count() const noexcept { return audit_.count(); }
@@ -422,6 +422,9 @@ private:
     friend class stream_layer<world>;
     friend class detail::world_extension<Node>;
     using resident_type = resident<Node>;
+
+    static constexpr std::size_t trace_lines = 32;    ///< last lines of the trace that `report` shows
+    static constexpr std::size_t max_violations = 32; ///< violations that are kept; all are counted
 
     struct parcel {
         node_index from = nobody;
@@ -560,14 +563,14 @@ private:
     seeded_rng network_rng_;
     seeded_rng script_rng_;
     std::uint64_t extension_seed_; ///< always drawn, so that an extension does not change the run
-    trace trace_;
+    trace trace_{trace_lines};
     network net_;
     routers routers_{options_.seed};
     std::vector<node_index> relays_;
     byte_pool pool_;
     event_queue<occurrence> queue_;
     timer_queue timers_;
-    stream_layer<world> streams_;
+    stream_layer<world> streams_{*this};
     time_point now_{};
     membership::shared_records shared_; // outlives the nodes
     population<Node> residents_;

@@ -5,7 +5,6 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/sim/detail/streams.hpp>
 #include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/network.hpp>
 
@@ -27,13 +26,10 @@ namespace sim {
 struct world_options {
     std::uint64_t seed = 1;                                   ///< the same seed gives the same run
     link_conditions link{};                                   ///< of all links at the beginning
-    stream_options streams{};                                 ///< how TCP behaves
     invariant_options invariants{};                           ///< what is checked
     duration discovery_delay = std::chrono::milliseconds{50}; ///< how long the default discovery takes
     duration timer_lateness{};                                ///< every timer fires late by up to this
     std::size_t socket_buffer = 256;                          ///< datagrams that can wait for a paused node
-    std::size_t trace_lines = 32;                             ///< last lines of the trace that `report` shows
-    std::size_t max_violations = 32;                          ///< violations that are kept; all are counted
 };
 
 } // namespace sim

@@ -10,12 +10,15 @@
 #include <peerkit/core/description_edit.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
+#include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/outbox.hpp>
+#include <peerkit/gossip/tunables.hpp>
 #include <peerkit/sim/detail/property.hpp>
+#include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <peerkit/wire/detail/entry.hpp>
 #include <support/sim/cpu.hpp>
@@ -40,6 +43,15 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
+
+/// Returns the limits for nodes that also send messages and entries, which their timers do.
+[[nodiscard]] constexpr invariant_options invariants_with_user_data(gossip::tunables const& t) noexcept {
+    invariant_options o = invariants_of(t);
+    auto const rounds = static_cast<std::uint32_t>(t.probe_period / t.message_interval) + 2;
+    o.timer_datagrams += rounds * 24U + static_cast<std::uint32_t>(t.max_requests) * 4U;
+    o.datagram_bytes += limits::datagram * std::uint64_t{rounds * 24U};
+    return o;
+}
 
 /// A node with the functions of `node::node_logic` for messages, requests and entries.
 template <typename N>

@@ -79,7 +79,7 @@ protected:
         ++r.self.life;
         r.machine_down = false;
         r.looked = now();
-        owner_.residents_.set_node(i, std::move(running));
+        r.node = std::move(running);
         ++owner_.running_;
     }
 

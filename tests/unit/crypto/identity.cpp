@@ -40,7 +40,6 @@ TEST_CASE("new identities differ and survive the way through their seed") {
     REQUIRE(one);
     REQUIRE(two);
     CHECK(one->id() != two->id());
-    CHECK(ed25519_identity::admissible(one->id()));
     auto const seed = one->seed();
     auto const again = ed25519_identity::from_seed(std::span<std::byte const, 32>{seed.view()});
     REQUIRE(again);
@@ -103,18 +102,4 @@ TEST_CASE("signatures on which implementations differ are decided as documented"
               accept);
     }
     CHECK(accepted == 3);
-}
-
-TEST_CASE("keys that are no proper points are not admissible, whatever their signatures") {
-    CHECK(ed25519_identity::admissible(from_vector().id()));
-    CHECK_FALSE(ed25519_identity::admissible(node_id{}));
-    int refused = 0;
-    for (auto const& edge : tests::all_vectors("signatures.txt")) {
-        std::string const& name = edge.first;
-        if (name.find("order_key") == std::string::npos && name.find("non_canonical") == std::string::npos) continue;
-        CAPTURE(name);
-        CHECK_FALSE(ed25519_identity::admissible(node_id::from_bytes(byte_view{edge.second}.first(32))));
-        ++refused;
-    }
-    CHECK(refused == 11);
 }

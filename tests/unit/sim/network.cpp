@@ -116,7 +116,7 @@ TEST_CASE("a link, a receiver, a sender and a node without datagrams each have t
     net.set_link(0, 1, {.loss = 1'000'000});
     CHECK(net.draw_fate(0, 1, rng).how == fate_end::lost);
     CHECK_FALSE(net.calm());
-    net.clear_link(0, 1);
+    net.set_link(0, 1, {});
     CHECK(net.draw_fate(0, 1, rng).how == fate_end::delivered);
     net.set_ingress_loss(2, 1'000'000);
     CHECK(net.draw_fate(0, 2, rng).how == fate_end::lost);

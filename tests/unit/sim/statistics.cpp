@@ -10,10 +10,10 @@ using namespace peerkit;
 
 TEST_CASE("there is a count for every kind of event") {
     sim::world_statistics s;
-    for (std::size_t k = 0; k < sim::event_kind_count; ++k) {
+    for (std::size_t k = 0; k < gossip::event_kind_count; ++k) {
         CHECK(to_string(static_cast<gossip::event_kind>(k)) != "unknown");
         s.events[k] = k + 1;
     }
-    CHECK(to_string(static_cast<gossip::event_kind>(sim::event_kind_count)) == "unknown");
+    CHECK(to_string(static_cast<gossip::event_kind>(gossip::event_kind_count)) == "unknown");
     CHECK(s.count(gossip::event_kind::member_dead) == static_cast<std::uint64_t>(gossip::event_kind::member_dead) + 1);
 }

@@ -13,5 +13,4 @@ TEST_CASE("a world is calm and watched unless it is told otherwise") {
     CHECK(net.calm());
     CHECK(o.invariants.enabled);
     CHECK(o.timer_lateness == duration::zero());
-    CHECK(o.max_violations > 0);
 }

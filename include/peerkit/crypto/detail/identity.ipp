@@ -36,10 +36,6 @@ PEERKIT_DECL bool ed25519_identity::verify(node_id const& id, byte_view message,
                                        detail::raw(id.bytes.data())) == 0;
 }
 
-PEERKIT_DECL bool ed25519_identity::admissible(node_id const& id) noexcept {
-    return crypto_core_ed25519_is_valid_point(detail::raw(id.bytes.data())) == 1;
-}
-
 PEERKIT_DECL secret_bytes<ed25519_identity::seed_size> ed25519_identity::seed() const noexcept {
     secret_bytes<seed_size> copy;
     crypto_sign_ed25519_sk_to_seed(copy.data(), secret_.data());

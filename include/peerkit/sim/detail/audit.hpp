@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
@@ -236,7 +237,7 @@ public:
     void check_datagram(node_index i, std::size_t size) {
         ++quiet_datagrams_;
         check_bytes(residents_[i], i, size);
-        if (options_.enabled && size > options_.max_datagram) {
+        if (options_.enabled && size > limits::datagram) {
             violate(i, property::fits_a_datagram, "sent a datagram of " + std::to_string(size) + " bytes");
         }
     }

@@ -137,17 +137,10 @@ public:
     /// Adds a node that is down.
     resident<Node>& add() {
         resident<Node>& made = residents_.emplace_back();
-        places_.push_back({&made});
+        places_.push_back(&made);
         if (!holders_.empty()) holders_.push_back(static_cast<node_index>(holders_.size()));
         return made;
     }
-    /// Starts a run of node `i` with this object, or ends it with null.
-    void set_node(node_index i, std::unique_ptr<Node> node) noexcept {
-        places_[i].running = node.get();
-        places_[i].who->node = std::move(node);
-    }
-    /// Returns the node; null while it is down.
-    [[nodiscard]] Node const* running(node_index i) const noexcept { return places_[i].running; }
     /// Sets the id by which `index_of` finds node `i`.
     void set_id(node_index i, node_id const& id) {
         if constexpr (NodeIsProcess<Node>) track_identity(i, id);
@@ -160,8 +153,8 @@ public:
     [[nodiscard]] std::size_t size() const noexcept { return residents_.size(); }
     /// Returns the state of node `i`.
     /// @{
-    [[nodiscard]] resident<Node>& operator[](node_index i) noexcept { return *places_[i].who; }
-    [[nodiscard]] resident<Node> const& operator[](node_index i) const noexcept { return *places_[i].who; }
+    [[nodiscard]] resident<Node>& operator[](node_index i) noexcept { return *places_[i]; }
+    [[nodiscard]] resident<Node> const& operator[](node_index i) const noexcept { return *places_[i]; }
     /// @}
 
     /// Iterates over all nodes, by number.
@@ -290,7 +283,7 @@ private:
     void track_identity(node_index i, node_id const& id) {
         node_index& owner = by_id_.try_emplace(static_cast<std::uint64_t>(id.short_id()), i).first->second;
         bool const is_new = residents_[i].id && residents_[i].id != id;
-        bool const is_inherited = owner != i && (running(owner) == nullptr || residents_[owner].id != id);
+        bool const is_inherited = owner != i && (residents_[owner].node == nullptr || residents_[owner].id != id);
         if (!is_new && !is_inherited) return;
         for (node_index const machine : {owner, i}) {
             untracked_.insert(machine);
@@ -299,13 +292,9 @@ private:
         }
         if (is_inherited) owner = i;
     }
-    struct place {
-        resident<Node>* who;
-        Node const* running = nullptr;
-    };
 
     std::deque<resident<Node>> residents_;                // never moves: nodes are called while others start
-    std::vector<place> places_;                           // by number, next to each other
+    std::vector<resident<Node>*> places_;                 // by number, next to each other
     std::unordered_map<std::uint64_t, node_index> by_id_; // looked up, never walked
     mutable std::array<node_index, 512> found_{};         // lately, by the last bits of their ids
     std::size_t down_ = 0;                                // first interfaces

@@ -29,39 +29,17 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
-/// How simulated TCP behaves, in place of the settings of an operating system.
-///
-/// @par Example
-/// @code
-/// auto options = sim::options_for(nodes, 42);
-/// options.streams.break_after = 5s;
-/// @endcode
-struct stream_options {
-    duration dial_timeout = std::chrono::seconds{5};      ///< a connection attempt without an answer fails after this
-    duration dial_retry = std::chrono::seconds{1};        ///< until a lost attempt is repeated first; doubles each time
-    duration retransmit = std::chrono::milliseconds{200}; ///< by how much a lost segment is late; doubles each time
-    duration break_after = std::chrono::seconds{15};      ///< a stream breaks if nothing gets through for this long
-};
-
 /// The streams of a simulated cluster. `Host` is the `world`, which owns this object and provides:
 /// - `now()`, `schedule(when, occurrence)`, `park(node, occurrence)`, `net()`, `network_rng()`
 /// - `process_up(n)`, `machine_up(n)`, `life(n)`, `is_deaf(n)`
 /// - `paused(n)`, and `is_paused(n)`, which is also true while the node waits for the CPU
 /// - `tell_opened(n, id)`, `tell_frame(n, id, from, bytes)`, `tell_closed(n, id, why)`
 /// - `tell_accepted(n, dialer, connection) -> bool`, which calls `bind` before anything is sent
-///
-/// Tests set `stream_options` and read `world::open_streams`.
-///
-/// @par Example
-/// @code
-/// sim::stream_layer<sim::default_world> streams{world, {.dial_timeout = 2s}};
-/// log(streams.connections()); // 0
-/// @endcode
 template <typename Host>
 class stream_layer {
 public:
     /// Creates the streams of `host`.
-    stream_layer(Host& host, stream_options const& options) : host_{host}, options_{options} {}
+    explicit stream_layer(Host& host) : host_{host} {}
 
     /// Creates the state for nodes up to and including `node`.
     void know(node_index node) {
@@ -87,10 +65,10 @@ public:
         made.halves[0] = {node, host_.life(node), id, half_state::open};
         made.halves[1] = {to, 0, {}, half_state::pending};
         made.stage = dial_stage::asking;
-        made.deadline = saturating_add(host_.now(), options_.dial_timeout);
-        made.retry = options_.dial_retry;
+        made.deadline = saturating_add(host_.now(), dial_timeout);
+        made.retry = dial_retry;
         ends_[node].push_back({id, c, 0});
-        duration const away = to == nobody ? options_.dial_timeout : latency(node, to);
+        duration const away = to == nobody ? dial_timeout : latency(node, to);
         host_.schedule(host_.now() + away, {occurrence_kind::dial, c, made.generation});
         return true;
     }
@@ -239,8 +217,8 @@ public:
         bool const gone = !host_.process_up(to.node) || host_.life(to.node) != to.life;
         if (c.silenced || cut_off(from.node, to.node) || !host_.machine_up(to.node) || !host_.machine_up(from.node)) {
             if (from.stalled == never) from.stalled = host_.now();
-            if (host_.now() - from.stalled >= options_.break_after) return give_up(index);
-            return pump_at(index, sending, host_.now() + options_.retransmit);
+            if (host_.now() - from.stalled >= break_after) return give_up(index);
+            return pump_at(index, sending, host_.now() + retransmit);
         }
         from.stalled = never;
         if (gone) return reject(index, sending);
@@ -304,11 +282,18 @@ public:
     }
     /// @}
 
-    /// Returns how many streams broke because nothing got through for too long.
-    [[nodiscard]] std::uint64_t broken() const noexcept { return broken_; }
-
 private:
     static constexpr std::uint32_t none = ~std::uint32_t{0};
+
+    // In place of the settings of an operating system.
+    /// A connection attempt without an answer fails after this.
+    static constexpr duration dial_timeout = std::chrono::seconds{5};
+    /// Until a lost attempt is repeated first; doubles each time.
+    static constexpr duration dial_retry = std::chrono::seconds{1};
+    /// By how much a lost segment is late; doubles each time.
+    static constexpr duration retransmit = std::chrono::milliseconds{200};
+    /// A stream breaks if nothing gets through for this long.
+    static constexpr duration break_after = std::chrono::seconds{15};
 
     /// Pending: the accepting node does not know the stream yet. Gone: lost with its machine, which the other side does
     /// not know.
@@ -386,7 +371,7 @@ private:
         half& from = c.halves[sending];
         node_index const to = c.halves[1U - sending].node;
         duration delay = latency(from.node, to);
-        duration again = options_.retransmit;
+        duration again = retransmit;
         for (int tries = 0; tries < 8 && host_.net().draw_loss(from.node, to, host_.network_rng()); ++tries) {
             delay += again;
             again *= 2;
@@ -478,7 +463,6 @@ private:
     }
     void give_up(std::uint32_t index) {
         connection& c = connections_[index];
-        ++broken_;
         bool told = false;
         for (std::uint32_t side = 0; side < 2; ++side) {
             drop_queue(c.halves[side]);
@@ -501,7 +485,6 @@ private:
     }
 
     Host& host_;
-    stream_options options_;
     byte_pool pool_;
     std::deque<connection> connections_; // never moves: nodes are called while one is looked at
     std::vector<std::uint32_t> free_;
@@ -510,7 +493,6 @@ private:
     std::vector<std::vector<end_of>> ends_; // per node
     std::map<std::pair<node_index, node_index>, time_point> busy_until_;
     std::map<node_index, std::vector<sender>> senders_; // a round is scheduled for every list that is not empty
-    std::uint64_t broken_ = 0;
 };
 
 } // namespace sim

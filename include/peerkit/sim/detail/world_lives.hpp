@@ -170,7 +170,7 @@ void world<Node>::bring_up(node_index i, std::uint64_t incarnation) {
     r.relayed = 0;
     r.checked = r.checks_charged = 0;
     r.checked_at = r.clock.to_node(now_);
-    residents_.set_node(i, make_(r.self));
+    r.node = make_(r.self);
     if (r.node == nullptr) return audit_.violate(i, "the factory made no node");
     ++running_;
     for (auto const& hooks : hooks_) hooks->before_start(i);
@@ -193,7 +193,7 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
     if constexpr (NodeRemembersPeers<Node>) {
         r.remembered = r.node->recollect(r.clock.to_node(now_), static_cast<std::int64_t>(wall_clock() / 1000));
     }
-    residents_.set_node(i, nullptr);
+    r.node.reset();
     r.ended = now_;
     --running_;
     ++r.discovery_run;

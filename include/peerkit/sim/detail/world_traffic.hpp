@@ -233,7 +233,6 @@ void world<Node>::tell_frame(node_index i, gossip::stream_id stream, node_index 
 
 template <SimulatedNode Node>
 void world<Node>::tell_closed(node_index i, gossip::stream_id stream, std::optional<error> why) {
-    if (why) ++stats_.streams_failed;
     enter(i, {elapsed(), trace_kind::stream_closed, nobody, i, 0, why ? std::uint64_t{why->value()} : 0U},
           [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_closed(stream, why, now, out); });
 }
