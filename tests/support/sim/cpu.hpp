@@ -201,8 +201,8 @@ public:
         : detail::world_extension<Node>{extended}, costs_{costs}, scheduler_{costs.slice} {}
 
     /// Makes all machines share that many thousandths of a core fairly; 0 lifts the limit. A node that has used more
-    /// than its share waits for the CPU: its timers and packets wait as if it were paused, but `world::call` still works
-    /// and its kernel completes TCP handshakes. See `cpu_costs`.
+    /// than its share waits for the CPU: its timers and packets wait as if it were paused, but `world::call` still
+    /// works and its kernel completes TCP handshakes. See `cpu_costs`.
     void set_host_limit(std::uint32_t millicores) {
         scheduler().set_host_limit(millicores, this->now());
         schedule_wakeup();

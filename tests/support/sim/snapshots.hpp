@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Snapshots of the machines of a `world`. Nodes cannot be copied, but they are deterministic, so a twin that has had the
-// same inputs is an exact image. Taking a snapshot stops its inputs, and a revert puts it in the place of the node.
+// Snapshots of the machines of a `world`. Nodes cannot be copied, but they are deterministic, so a twin that has had
+// the same inputs is an exact image. Taking a snapshot stops its inputs, and a revert puts it in the place of the node.
 #ifndef PEERKIT_TESTS_SUPPORT_SIM_SNAPSHOTS_HPP
 #define PEERKIT_TESTS_SUPPORT_SIM_SNAPSHOTS_HPP
 
@@ -118,7 +118,7 @@ private:
         saved_packet_.assign(packet.begin(), packet.end()); // nodes decrypt in place
         call(*twin, this->owner().clock_of(i), twin_out_);
         twin_out_.clear();
-        std::ranges::copy(saved_packet_, packet.begin());
+        std::copy(saved_packet_.begin(), saved_packet_.end(), packet.begin());
     }
 
     std::vector<node_index> revertible_;

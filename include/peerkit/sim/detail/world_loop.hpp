@@ -95,7 +95,7 @@ std::uint32_t world<Node>::carry_out(node_index i) {
             ++residents_[i].stats.dials;
             ++stats_.dials;
             check_destination(i, a.to);
-            node_index const to = routing_ ? routing_->route_stream(i, a.to) : residents_.route(i, a.to).to;
+            node_index const to = routing_ != nullptr ? routing_->route_stream(i, a.to) : residents_.route(i, a.to).to;
             if (!streams_.dial(i, a.stream, to)) audit_.violate(i, "dialled with the name of a stream it has");
             break;
         }

@@ -19,7 +19,8 @@ void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_
     r.stats.datagram_bytes_sent += bytes.size();
     ++stats_.datagrams_sent;
     stats_.datagram_bytes_sent += bytes.size();
-    simulated_route const route = routing_ ? routing_->route_datagram(from, where) : residents_.route(from, where);
+    simulated_route const route =
+        routing_ != nullptr ? routing_->route_datagram(from, where) : residents_.route(from, where);
     node_index const to = route.to;
     for (auto const& hooks : hooks_) hooks->on_send(from, to);
     check_destination(from, where);
@@ -186,7 +187,7 @@ void world<Node>::tell_opened(node_index i, gossip::stream_id stream) {
 template <SimulatedNode Node>
 bool world<Node>::tell_accepted(node_index i, node_index dialer, std::uint32_t connection) {
     // The source port of a dial is not the port its node listens on.
-    ip_address const source = routing_ ? routing_->stream_source(dialer, i) : endpoint_of(dialer).address;
+    ip_address const source = routing_ != nullptr ? routing_->stream_source(dialer, i) : endpoint_of(dialer).address;
     ip_endpoint const from{source, static_cast<std::uint16_t>(49152 + connection % 16384)};
     bool taken = false;
     audit_.know_node(i, dialer);
