@@ -92,7 +92,7 @@ TEST_CASE("a plan can be written down as a program") {
     p.timer_lateness = 3ms;
     p.incidents = {{sim::incident_kind::pause, 30s, 5s, 1}};
     std::string const code = p.code();
-    for (char const* line : {"sim::options_for(nodes, 42);", "packets_per_second = 9;", "timer_lateness = 3ms;",
+    for (char const* line : {"sim::options_for(nodes, 42);", "{.packets_per_second = 9}", "timer_lateness = 3ms;",
                              "world.spawn_many(5, 0ms);", "world.at(30000ms, [&] { world.pause_for(1, 5000ms); });",
                              "world.run_for(300000ms);", "sim::put_right(world);"}) {
         INFO(code);
