@@ -3,6 +3,7 @@
 #include <support/choices.hpp>
 #include <support/measure.hpp>
 #include <support/scenarios.hpp>
+#include <support/sim/cpu.hpp>
 
 #include <peerkit/gossip/peer_selection.hpp>
 
@@ -120,11 +121,11 @@ figures one_bad_node(setting const& s, bool is_deaf) {
 
 figures mass_start(setting const& s, std::uint64_t millicores) {
     default_cluster world{{}, s.seed};
-    world.set_host_cpu(static_cast<std::uint32_t>(millicores));
+    sim::cpu_of(world).set_host_limit(static_cast<std::uint32_t>(millicores));
     world.spawn_many(s.nodes);
     double const formed = world.seconds_to_converge(5min);
     return {{"s", formed},
-            {"cpu_s", seconds(world.statistics().cpu_time)},
+            {"cpu_s", seconds(sim::cpu_of(world).time_used())},
             {"false_deaths", static_cast<double>(world.statistics().count(event_kind::member_dead))}};
 }
 
@@ -132,7 +133,7 @@ figures mass_start(setting const& s, std::uint64_t millicores) {
 figures update_storm(setting const& s) {
     default_cluster world{{}, s.seed};
     world.form(s.nodes);
-    world.set_host_cpu(static_cast<std::uint32_t>(2 * s.nodes));
+    sim::cpu_of(world).set_host_limit(static_cast<std::uint32_t>(2 * s.nodes));
     world.keep_updating(50ms, 60s);
     world.run_for(60s);
     auto const is_idle = [&] {

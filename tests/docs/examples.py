@@ -32,7 +32,8 @@ sys.path.insert(0, str(ROOT / "tests/lint"))
 
 import tree  # noqa: E402
 
-FLAGS = ["-std=c++20", "-fsyntax-only", "-DPEERKIT_COMPILED", "-Iinclude", "-Itests/docs", "-Wall", "-Wextra", "-Werror"]
+FLAGS = ["-std=c++20", "-fsyntax-only", "-DPEERKIT_COMPILED", "-Wall", "-Wextra", "-Werror"]
+FLAGS += ["-Iinclude", "-Itests/docs", "-Itests"]
 FLAGS += ["-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE"]  # clang with Asio before 1.24 needs them
 GCC_FLAGS = ["--param=ggc-min-heapsize=1500000"]  # g++ collects no garbage
 GCC_FLAGS += ["-Wno-subobject-linkage"]  # applies only to headers, but #line makes g++ take every example for one

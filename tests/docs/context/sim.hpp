@@ -10,23 +10,15 @@
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/key_ring.hpp>
 #include <peerkit/crypto/secure_rng.hpp>
-#include <peerkit/discovery/static_list.hpp>
 #include <peerkit/sim/default_world.hpp>
 #include <peerkit/sim/recording.hpp>
 #include <peerkit/sim/recording_text.hpp>
-
-#include <string>
 
 namespace examples {
 
 extern sim::default_nodes nodes;
 extern sim::default_world world;
 using my_node = sim::default_node;
-
-struct my_strategy : discovery::static_list {
-    my_strategy();
-};
-extern std::string const document;
 
 extern result<sim::recording_view> const recording;
 extern sim::recorded_birth const birth;
