@@ -8,8 +8,8 @@
 #include <peerkit/gossip/persistent_swim.hpp>
 #include <peerkit/gossip/plain_swim.hpp>
 #include <peerkit/sim/default_world.hpp>
+#include <peerkit/sim/scenarios.hpp>
 #include <support/sim/insider.hpp>
-#include <support/sim/scenarios.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -3,7 +3,7 @@
 #include "support.hpp"
 
 #include <peerkit/gossip/heartbeat.hpp>
-#include <support/sim/scenarios.hpp>
+#include <peerkit/sim/scenarios.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 // Scenarios: a goodbye is seen by all, is never taken for a death and is never undone by old news.
 #include "support.hpp"
 
-#include <support/sim/scenarios.hpp>
+#include <peerkit/sim/scenarios.hpp>
 
 #include <doctest/doctest.h>
 

@@ -4,6 +4,7 @@
 #define PEERKIT_TESTS_SIM_NAT_CLUSTER_HPP
 
 #include <peerkit/gossip/path.hpp>
+#include <peerkit/sim/routers.hpp>
 
 #include <doctest/doctest.h>
 
@@ -13,7 +14,6 @@
 #include <vector>
 
 #include <support/promises.hpp>
-#include <support/sim/nat.hpp>
 
 #include "applications.hpp"
 #include "support.hpp"
@@ -21,7 +21,6 @@
 namespace scenario {
 
 using peerkit::gossip::path_kind;
-using peerkit::sim::nat_of;
 using peerkit::sim::port_choice;
 
 struct nat_layout {
@@ -42,8 +41,7 @@ struct nat_cluster : recorded_cluster {
         set_seeds(seeds);
         for (node_index i = 0; i < layout.relays; ++i) make_relay(i);
         for (node_index i = 0; i < layout.behind_nat; ++i)
-            nat_of(*this).put_behind(layout.public_nodes + i,
-                                     nat_of(*this).add_router({.ports = layout.ports[i % layout.ports.size()]}));
+            put_behind(layout.public_nodes + i, add_router({.ports = layout.ports[i % layout.ports.size()]}));
     }
 
     void start(duration settling_time = 20s) {

@@ -57,11 +57,11 @@ TEST_CASE("members are reachable behind double NAT and behind a shared NAT") {
     for (port_choice const ports : all_routers) {
         CAPTURE(ports);
         nat_cluster c{{.public_nodes = 2, .behind_nat = 5}};
-        auto const provider = nat_of(c).add_router({.ports = ports});
-        auto const shared = nat_of(c).add_router({.behind = provider});
-        for (node_index const i : {2U, 3U}) nat_of(c).put_behind(i, shared);
-        nat_of(c).put_behind(4, nat_of(c).add_router({.ports = port_choice::random, .behind = provider}));
-        nat_of(c).put_behind(5, provider);
+        auto const provider = c.add_router({.ports = ports});
+        auto const shared = c.add_router({.behind = provider});
+        for (node_index const i : {2U, 3U}) c.put_behind(i, shared);
+        c.put_behind(4, c.add_router({.ports = port_choice::random, .behind = provider}));
+        c.put_behind(5, provider);
         c.start(1min);
         c.exchange_all_sizes();
         c.finish();
@@ -143,7 +143,7 @@ TEST_CASE("requests continue after a NAT loses its mappings") {
         nat_cluster c{{.ports = {ports}}};
         c.start();
         for (std::size_t const size : {100U, 20'000U}) c.calls(1, 2, 10, 15s, {.size = size});
-        c.after(5s, [&] { nat_of(c).restart_routers(2); });
+        c.after(5s, [&] { c.restart_routers(2); });
         c.finish();
         CHECK(c.failures() == 0);
         CHECK(c.deaths() == 0);
@@ -295,8 +295,8 @@ TEST_CASE("two members stay on the relay if one NAT randomises ports") {
 
 TEST_CASE("two members behind the same NAT bypass the relay, even for large requests") {
     nat_cluster c{{}};
-    auto const home = nat_of(c).add_router({.ports = port_choice::random});
-    for (node_index const i : {1U, 2U}) nat_of(c).put_behind(i, home);
+    auto const home = c.add_router({.ports = port_choice::random});
+    for (node_index const i : {1U, 2U}) c.put_behind(i, home);
     c.start();
     std::uint64_t const before = c.bytes_relayed();
     c.calls(1, 2, 10, 10s, {.size = 50'000});
@@ -359,8 +359,7 @@ TEST_CASE("relayed traffic for 60 joining members does not count against the rel
     auto const options = sim::options_for(nodes, 1);
     sim::default_world world{options, nodes};
     world.make_relay(0);
-    for (node_index i = 1; i <= 60; ++i)
-        nat_of(world).put_behind(i, nat_of(world).add_router({.ports = port_choice::random}));
+    for (node_index i = 1; i <= 60; ++i) world.put_behind(i, world.add_router({.ports = port_choice::random}));
     world.spawn_many(61, 100ms);
 
     std::uint64_t peak_bytes = 0;

@@ -2,7 +2,7 @@
 // Scenarios: addresses that pass from one node to another, and nodes that restart with a new identity.
 #include "support.hpp"
 
-#include <support/sim/scenarios.hpp>
+#include <peerkit/sim/scenarios.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 // Scenarios: clusters over several sites, where some members are fifty times as far as others.
 #include "support.hpp"
 
-#include <support/sim/scenarios.hpp>
+#include <peerkit/sim/scenarios.hpp>
 
 #include <doctest/doctest.h>
 

@@ -28,6 +28,7 @@
 #include <peerkit/sim/discovery_source.hpp>
 #include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/network.hpp>
+#include <peerkit/sim/routers.hpp>
 #include <peerkit/sim/simulated_node.hpp>
 #include <peerkit/sim/statistics.hpp>
 #include <peerkit/sim/trace.hpp>
@@ -134,6 +135,26 @@ public:
     /// Gives every machine this address on a private network of its own, as virtual machines behind address translation
     /// have it. What a node sends there comes back to itself.
     void share_address(ip_address const& address) { residents_.share_address(address); }
+    /// Adds a router that translates addresses, and returns its number. See `router_options`.
+    router_index add_router(router_options const& options = {}) { return routers_.add(options); }
+    /// Puts the machine of node `i` behind a router, or with `no_router` back into the open network. The node need not
+    /// exist yet. It keeps its first address, at which only machines behind the same router reach it. Its open streams
+    /// break.
+    void put_behind(node_index i, router_index router) {
+        if (i < size()) streams_.moved(i);
+        routers_.put(i, router);
+        audit_.disturb();
+    }
+    /// Returns true if the machine of node `i` is behind a router.
+    [[nodiscard]] bool hidden(node_index i) const noexcept { return routers_.in_front_of(i) != no_router; }
+    /// Restarts the routers in front of node `i`: they forget all mappings, and the open streams of the node carry
+    /// nothing any more.
+    void restart_routers(node_index i) {
+        if (!hidden(i)) return;
+        routers_.forget_mappings(i);
+        streams_.silence(i);
+        audit_.disturb();
+    }
     /// Makes node `i` a relay from its next start on; see `birth::relay`. The node need not exist yet.
     void make_relay(node_index i) { relays_.push_back(i); }
     /// Returns true if `make_relay` was called for node `i`.
@@ -478,9 +499,11 @@ private:
     void happen(occurrence const& what);
 
     // detail/world_traffic.hpp: datagrams
-    void check_destination(node_index from, ip_endpoint const& where) {
-        if (routing_ == nullptr || !routing_->has_address(where.address)) audit_.check_destination(from, where);
-    }
+    [[nodiscard]] simulated_route route_datagram(node_index from, ip_endpoint const& where);
+    /// The machine at which a connection arrives; `nobody` if there is none, or a router lets none in.
+    [[nodiscard]] node_index route_stream(node_index from, ip_endpoint const& where) const noexcept;
+    /// Whether a packet for that address has to pass routers. Further interfaces have none.
+    [[nodiscard]] bool is_routed(ip_endpoint const& where) const noexcept;
     void send_datagram(node_index from, ip_endpoint const& where, byte_view bytes);
     void deliver_datagram(occurrence const& what);
     /// The machine of a node that has ended sends back a report, unless it is down as well.
@@ -542,7 +565,7 @@ private:
     std::uint64_t extension_seed_; ///< always drawn, so that an extension does not change the run
     trace trace_{trace_lines};
     network net_;
-    detail::routing* routing_ = nullptr; ///< of an extension; null while there are no routers
+    routers routers_{options_.seed};
     std::vector<node_index> relays_;
     byte_pool pool_;
     event_queue<occurrence> queue_;

@@ -66,9 +66,9 @@ asio::awaitable<void> store_result(asio::awaitable<T> work, std::shared_ptr<std:
 /// A simulated cluster of machines, each running one node and your application, on one thread and in virtual time. The
 /// same seed and the same calls produce the same `trace_hash()`.
 ///
-/// Faults and time come from `world`: `crash`, `restart`, `pause`, `net().partition`, `run_for` and `run_until`. A
-/// crash destroys the application without running its pending handlers; `leave` is a graceful shutdown. By default
-/// every node discovers all machines, and `set_seeds` narrows that.
+/// Faults and time come from `world`: `crash`, `restart`, `pause`, `net().partition`, `run_for`, `run_until`, and
+/// everything in `sim/scenarios.hpp`. A crash destroys the application without running its pending handlers; `leave` is
+/// a graceful shutdown. By default every node discovers all machines, and `set_seeds` narrows that.
 ///
 /// A test may call its nodes and applications directly whenever they are up. An exception that escapes from an
 /// application ends its process, and the function that advances time throws a `test_failure`. Use a cluster only on the

@@ -24,12 +24,11 @@
 #include <peerkit/registry/make_strategy.hpp>
 #include <peerkit/sim/default_world.hpp>
 #include <peerkit/sim/replay.hpp>
+#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/store/file_store.hpp>
 #include <peerkit/store/memory_store.hpp>
 #include <peerkit/store/sqlite_store.hpp>
 #include <support/sim/cpu.hpp>
-#include <support/sim/nat.hpp>
-#include <support/sim/scenarios.hpp>
 
 #include <asio/experimental/awaitable_operators.hpp>
 #include <asio/steady_timer.hpp>

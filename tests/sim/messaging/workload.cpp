@@ -2,8 +2,6 @@
 // Implementation of workload.hpp.
 #include "workload.hpp"
 
-#include <support/sim/nat.hpp>
-
 #include <algorithm>
 #include <utility>
 
@@ -88,7 +86,7 @@ bool workload::is_healthy() const {
     for (node_index machine = 0; machine < cluster_.size(); ++machine) {
         if (!cluster_.up(machine)) continue;
         if (cluster_.paused(machine) || cluster_.leaving(machine)) return false;
-        needs_relay = needs_relay || sim::nat_of(cluster_).hidden(machine);
+        needs_relay = needs_relay || cluster_.hidden(machine);
         has_relay = has_relay || cluster_.is_relay(machine);
     }
     // Manual (docs/reference/delivery.md): "A request to a member that needs a [relay](../nat.md) but has none fails

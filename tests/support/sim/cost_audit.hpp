@@ -9,11 +9,11 @@
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/detail/property.hpp>
 #include <peerkit/sim/network.hpp>
+#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/statistics.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <support/sim/cpu.hpp>
 #include <support/sim/hosts.hpp>
-#include <support/sim/scenarios.hpp>
 #include <support/sim/snapshots.hpp>
 #include <support/sim/stress.hpp>
 

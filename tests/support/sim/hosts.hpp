@@ -19,12 +19,11 @@
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/sim/detail/property.hpp>
 #include <peerkit/sim/invariants.hpp>
+#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <peerkit/wire/detail/entry.hpp>
 #include <support/sim/cpu.hpp>
 #include <support/sim/insider.hpp>
-#include <support/sim/nat.hpp>
-#include <support/sim/scenarios.hpp>
 #include <support/sim/snapshots.hpp>
 
 #include <algorithm>
@@ -390,7 +389,7 @@ private:
             return there(one) && there(two) && !world_.net().is_cut(one, two) && !world_.net().is_cut(two, one) &&
                    world_.counts(one, two) && world_.counts(two, one);
         };
-        bool has_path = !nat_of(world_).hidden(a) && !nat_of(world_).hidden(b);
+        bool has_path = !world_.hidden(a) && !world_.hidden(b);
         for (node_index relay = 0; !has_path && relay < world_.size(); ++relay)
             has_path = world_.is_relay(relay) && linked(a, relay) && linked(b, relay);
         return has_path && linked(a, b);

@@ -8,11 +8,10 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/network.hpp>
+#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <support/sim/cost_audit.hpp>
 #include <support/sim/hosts.hpp>
-#include <support/sim/nat.hpp>
-#include <support/sim/scenarios.hpp>
 #include <support/sim/snapshots.hpp>
 #include <support/sim/stress.hpp>
 
@@ -137,7 +136,7 @@ inline constexpr incident_row incident_rows[]{
     {"relocate", "sim::relocate(world, NODE, LASTS)"},
     {"exchange addresses", "sim::exchange_addresses(world, NODE, OTHER, LASTS)"},
     {"trade addresses", "hosts.trade_addresses(NODE, OTHER)"},
-    {"restart routers", "sim::nat_of(world).restart_routers(NODE)"},
+    {"restart routers", "world.restart_routers(NODE)"},
     {"short lives", "sim::short_lives(world, AMOUNT, LASTS)", 1, 20},
     {"go deaf", "sim::deafen_for(world, NODE, sim::percent(100), LASTS)"},
     {"flap deaf", "sim::flap_deaf(world, NODE, AMOUNTms, LASTS)", 1'000, 20'000},
@@ -244,7 +243,7 @@ struct incident {
         case incident_kind::relocate: return relocate(world, struck, lasts);
         case incident_kind::exchange_addresses: return exchange_addresses(world, struck, second, lasts);
         case incident_kind::trade_addresses: return hosts.trade_addresses(struck, second);
-        case incident_kind::restart_routers: return nat_of(world).restart_routers(struck);
+        case incident_kind::restart_routers: return world.restart_routers(struck);
         case incident_kind::short_lives: return short_lives(world, amount, lasts);
         case incident_kind::go_deaf: return deafen_for(world, struck, percent(100), lasts);
         case incident_kind::flap_deaf: return flap_deaf(world, struck, step, lasts);

@@ -17,7 +17,6 @@
 #include <support/sim/cpu.hpp>
 #include <support/sim/incident.hpp>
 #include <support/sim/intruder.hpp>
-#include <support/sim/nat.hpp>
 #include <support/sim/snapshots.hpp>
 
 #include <algorithm>
@@ -239,15 +238,15 @@ struct plan {
 private:
     [[nodiscard]] std::string routers_code() const {
         static constexpr char const* choices[]{"kept", "random", "untranslated"};
-        std::string made = routers.empty() ? "" : "auto& nat = sim::nat_of(world);\n";
+        std::string made;
         for (router_options const& r : routers) {
-            made += std::string{"nat.add_router({sim::port_choice::"} + choices[static_cast<std::size_t>(r.ports)] +
+            made += std::string{"world.add_router({sim::port_choice::"} + choices[static_cast<std::size_t>(r.ports)] +
                     ", " + std::to_string(r.mapping_lasts / std::chrono::milliseconds{1}) + "ms" +
                     (r.behind != no_router ? ", " + std::to_string(r.behind) : "") + "});\n";
         }
         for (node_index i = 0; i < behind.size(); ++i) {
             if (behind[i] != no_router)
-                made += "nat.put_behind(" + std::to_string(i) + ", " + std::to_string(behind[i]) + ");\n";
+                made += "world.put_behind(" + std::to_string(i) + ", " + std::to_string(behind[i]) + ");\n";
         }
         for (node_index i = 0; i < relays; ++i) made += "world.make_relay(" + std::to_string(i) + ");\n";
         return made;
@@ -334,8 +333,8 @@ template <typename World>
             due.carry_out(world, hosts);
         });
     }
-    for (router_options const& r : p.routers) nat_of(world).add_router(r);
-    for (node_index i = 0; i < p.behind.size(); ++i) nat_of(world).put_behind(i, p.behind[i]);
+    for (router_options const& r : p.routers) world.add_router(r);
+    for (node_index i = 0; i < p.behind.size(); ++i) world.put_behind(i, p.behind[i]);
     for (node_index i = 0; i < p.relays; ++i) world.make_relay(i);
     world.spawn_many(p.nodes, p.join_within);
     while (world.elapsed() < p.faults && found.fine()) {

@@ -8,9 +8,9 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/network.hpp>
+#include <peerkit/sim/scenarios.hpp>
 #include <peerkit/sim/trace.hpp>
 #include <support/sim/cpu.hpp>
-#include <support/sim/scenarios.hpp>
 #include <support/sim/snapshots.hpp>
 
 #include <algorithm>

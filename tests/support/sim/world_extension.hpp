@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The base of test machinery that takes part in the run of a `world`: CPU limits, NAT, snapshots and the intruder.
+// The base of test machinery that takes part in the run of a `world`: CPU limits, snapshots and the intruder.
 #ifndef PEERKIT_TESTS_SUPPORT_SIM_WORLD_EXTENSION_HPP
 #define PEERKIT_TESTS_SUPPORT_SIM_WORLD_EXTENSION_HPP
 
@@ -50,7 +50,6 @@ protected:
     [[nodiscard]] world<Node>& owner() const noexcept { return owner_; }
     [[nodiscard]] time_point now() const noexcept { return owner_.now_; }
     [[nodiscard]] std::uint64_t extension_seed() const noexcept { return owner_.extension_seed_; }
-    [[nodiscard]] population<Node> const& residents() const noexcept { return owner_.residents_; }
     [[nodiscard]] resident<Node>& resident_of(node_index i) const noexcept { return owner_.residents_[i]; }
     [[nodiscard]] audit<Node>& world_audit() const noexcept { return owner_.audit_; }
     [[nodiscard]] stream_layer<world<Node>>& streams() const noexcept { return owner_.streams_; }
@@ -60,7 +59,6 @@ protected:
     [[nodiscard]] std::unique_ptr<Node> make_node(node_index i) const { return owner_.make_(resident_of(i).self); }
 
     void mark_intruded() noexcept { owner_.is_intruded_ = true; }
-    void set_routing(routing& between) noexcept { owner_.routing_ = &between; }
     void arm(node_index i) { owner_.arm(i); }
     void disarm(node_index i) noexcept {
         resident_of(i).armed_for = never;

@@ -5,8 +5,8 @@
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/replicated_map.hpp>
+#include <peerkit/sim/scenarios.hpp>
 #include <support/sim/intruder.hpp>
-#include <support/sim/scenarios.hpp>
 
 #include <asio/post.hpp>
 #include <doctest/doctest.h>

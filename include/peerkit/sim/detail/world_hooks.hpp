@@ -6,10 +6,8 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
-#include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/sim/detail/population.hpp>
 #include <peerkit/sim/trace.hpp>
 
 #include <cstdint>
@@ -47,23 +45,6 @@ public:
     virtual void after_datagram(node_index) {}
     virtual void on_handshake(node_index, gossip::stream_id, bool /*is_inbound*/) {}
     virtual void before_frame(node_index, gossip::stream_id, byte_view) {}
-};
-
-/// Routers between the machines of a `world`.
-class routing {
-public:
-    routing() = default;
-    routing(routing const&) = delete;
-    routing& operator=(routing const&) = delete;
-    virtual ~routing() = default;
-
-    /// Returns true for the outer address of a router.
-    [[nodiscard]] virtual bool has_address(ip_address const& address) const = 0;
-    [[nodiscard]] virtual simulated_route route_datagram(node_index from, ip_endpoint const& where) = 0;
-    /// The machine at which a connection arrives; `nobody` if there is none, or a router lets none in.
-    [[nodiscard]] virtual node_index route_stream(node_index from, ip_endpoint const& where) const = 0;
-    /// The address from which the machine `to` sees that connection come.
-    [[nodiscard]] virtual ip_address stream_source(node_index from, node_index to) const = 0;
 };
 
 } // namespace sim::detail

@@ -21,7 +21,7 @@ bool world<Node>::step(duration limit) {
     now_ = next;
     audit_.set_time(now_);
     // Hidden nodes are never quiet: they keep their routers open.
-    if (now_ >= audit_.quiet_until()) audit_.check_quiet(net_, is_intruded_ || routing_ != nullptr, running_);
+    if (now_ >= audit_.quiet_until()) audit_.check_quiet(net_, is_intruded_ || !routers_.empty(), running_);
     if (event <= timer) {
         happen(queue_.pop());
     } else {
@@ -94,9 +94,9 @@ std::uint32_t world<Node>::carry_out(node_index i) {
         case gossip::action_kind::open_stream: {
             ++residents_[i].stats.dials;
             ++stats_.dials;
-            check_destination(i, a.to);
-            node_index const to = routing_ != nullptr ? routing_->route_stream(i, a.to) : residents_.route(i, a.to).to;
-            if (!streams_.dial(i, a.stream, to)) audit_.violate(i, "dialled with the name of a stream it has");
+            if (routers_.at(a.to.address) == no_router) audit_.check_destination(i, a.to);
+            if (!streams_.dial(i, a.stream, route_stream(i, a.to)))
+                audit_.violate(i, "dialled with the name of a stream it has");
             break;
         }
         case gossip::action_kind::send_frame: send_frame(i, a.stream, a.bytes); break;

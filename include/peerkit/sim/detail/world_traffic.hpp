@@ -13,17 +13,37 @@ PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
 template <SimulatedNode Node>
+bool world<Node>::is_routed(ip_endpoint const& where) const noexcept {
+    if (routers_.empty()) return false;
+    node_index const owner = residents_.index_at(where);
+    return routers_.at(where.address) != no_router || (owner != nobody && endpoint_of(owner) == where);
+}
+
+template <SimulatedNode Node>
+simulated_route world<Node>::route_datagram(node_index from, ip_endpoint const& where) {
+    if (!is_routed(where)) return residents_.route(from, where);
+    auto const machine_at = [this](ip_endpoint const& there) { return residents_.index_at(there); };
+    routers::arrival const passed = routers_.pass(from, {where, endpoint_of(from)}, now_, machine_at);
+    return passed.where ? simulated_route{residents_.route(from, passed.where).to, passed.source} : simulated_route{};
+}
+
+template <SimulatedNode Node>
+node_index world<Node>::route_stream(node_index from, ip_endpoint const& where) const noexcept {
+    node_index const to = residents_.route(from, where).to;
+    return to == nobody || !is_routed(where) || routers_.connect(from, endpoint_of(from).address, to) ? to : nobody;
+}
+
+template <SimulatedNode Node>
 void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_view bytes) {
     resident_type& r = residents_[from];
     ++r.stats.datagrams_sent;
     r.stats.datagram_bytes_sent += bytes.size();
     ++stats_.datagrams_sent;
     stats_.datagram_bytes_sent += bytes.size();
-    simulated_route const route =
-        routing_ != nullptr ? routing_->route_datagram(from, where) : residents_.route(from, where);
+    simulated_route const route = route_datagram(from, where);
     node_index const to = route.to;
     for (auto const& hooks : hooks_) hooks->on_send(from, to);
-    check_destination(from, where);
+    if (routers_.at(where.address) == no_router) audit_.check_destination(from, where);
     audit_.check_datagram(from, bytes.size());
     if (send_handler_) send_handler_(from, to, bytes);
     time_point const departure = net_.queue_of(from).offer_datagram(net_.uplink_of(from), bytes.size(), now_);
@@ -187,8 +207,8 @@ void world<Node>::tell_opened(node_index i, gossip::stream_id stream) {
 template <SimulatedNode Node>
 bool world<Node>::tell_accepted(node_index i, node_index dialer, std::uint32_t connection) {
     // The source port of a dial is not the port its node listens on.
-    ip_address const source = routing_ != nullptr ? routing_->stream_source(dialer, i) : endpoint_of(dialer).address;
-    ip_endpoint const from{source, static_cast<std::uint16_t>(49152 + connection % 16384)};
+    ip_address const own = endpoint_of(dialer).address, outer = routers_.connect(dialer, own, i);
+    ip_endpoint const from{outer ? outer : own, static_cast<std::uint16_t>(49152 + connection % 16384)};
     bool taken = false;
     audit_.know_node(i, dialer);
     enter(i, {elapsed(), trace_kind::dial_accepted, dialer, i, 0, 0},

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of simulated routers: what they translate, and what they let in.
-#include <support/sim/routers.hpp>
+#include <peerkit/sim/routers.hpp>
 
 #include <doctest/doctest.h>
 

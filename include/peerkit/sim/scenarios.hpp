@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Faults that begin now and end by themselves: crashes, restarts, cuts, loss, nodes that get new addresses.
-#ifndef PEERKIT_TESTS_SUPPORT_SIM_SCENARIOS_HPP
-#define PEERKIT_TESTS_SUPPORT_SIM_SCENARIOS_HPP
+#ifndef PEERKIT_SIM_SCENARIOS_HPP
+#define PEERKIT_SIM_SCENARIOS_HPP
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/rng.hpp>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of sim/scenarios.hpp: each begins, strikes whom it should, and ends by itself.
-#include <support/sim/scenarios.hpp>
+#include <peerkit/sim/scenarios.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Routers in a simulated cluster: they translate addresses, and let in only answers.
-#ifndef PEERKIT_TESTS_SUPPORT_SIM_ROUTERS_HPP
-#define PEERKIT_TESTS_SUPPORT_SIM_ROUTERS_HPP
+#ifndef PEERKIT_SIM_ROUTERS_HPP
+#define PEERKIT_SIM_ROUTERS_HPP
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
@@ -10,7 +10,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/trace.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -38,9 +37,8 @@ enum class port_choice : std::uint8_t {
 ///
 /// @par Example
 /// @code
-/// auto& nat = sim::nat_of(world);
-/// sim::router_index const provider = nat.add_router({.ports = sim::port_choice::random});
-/// nat.put_behind(3, nat.add_router({.behind = provider}));
+/// sim::router_index const provider = world.add_router({.ports = sim::port_choice::random});
+/// world.put_behind(3, world.add_router({.behind = provider}));
 /// @endcode
 struct router_options {
     port_choice ports = port_choice::kept;
@@ -50,7 +48,7 @@ struct router_options {
     [[nodiscard]] friend bool operator==(router_options const&, router_options const&) noexcept = default;
 };
 
-/// The routers of a `world`, and which machine is behind which. Tests use `nat_of`.
+/// The routers of a `world`, and which machine is behind which. Tests use the functions of `world`.
 ///
 /// @par Example
 /// @code
