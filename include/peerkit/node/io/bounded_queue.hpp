@@ -38,15 +38,14 @@ public:
     /// Removes and returns the overflow report, or else the oldest item; nothing if the queue is empty.
     [[nodiscard]] std::optional<Item> pop() {
         if (items_.empty()) return std::nullopt;
-        if (has_overflowed()) return on_overflow_(std::exchange(dropped_, 0U));
+        if (dropped_ != 0) return on_overflow_(std::exchange(dropped_, 0U));
         std::optional<Item> oldest{std::move(items_.front())};
         items_.pop_front();
         return oldest;
     }
     [[nodiscard]] bool empty() const noexcept { return items_.empty(); }
-    /// Returns the number of items, without the overflow report.
-    [[nodiscard]] std::size_t size() const noexcept { return items_.size(); }
-    [[nodiscard]] bool has_overflowed() const noexcept { return dropped_ != 0; }
+    /// Returns the number of items, including the overflow report.
+    [[nodiscard]] std::size_t size() const noexcept { return items_.size() + (dropped_ != 0 ? 1U : 0U); }
 
 private:
     std::size_t capacity_;

@@ -236,7 +236,7 @@ PEERKIT_DECL std::optional<gossip::event> inbox::next_event() {
 }
 
 PEERKIT_DECL std::size_t inbox::size() const noexcept {
-    std::size_t const notices = on_notice_ ? notices_.size() + (notices_.has_overflowed() ? 1U : 0U) : 0U;
+    std::size_t const notices = on_notice_ ? notices_.size() : 0U;
     return events_.size() + calls_.size() + (dropped_messages_ != 0 ? 1U : 0U) + notices;
 }
 

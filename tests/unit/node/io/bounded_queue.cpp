@@ -38,7 +38,7 @@ TEST_CASE("events come out in the order they went in") {
 TEST_CASE("a full queue drops the oldest and says how many, once, before what is left") {
     bounded_queue<event> q{3, lagged_event};
     for (std::uint32_t i = 0; i < 8; ++i) q.push(numbered(i));
-    CHECK(q.size() == 3);
+    CHECK(q.size() == 4); // with the report
     CHECK(q.pop()->kind == event_kind::lagged);
     for (std::uint32_t i = 5; i < 8; ++i) CHECK(q.pop()->count == i);
     CHECK_FALSE(q.pop());

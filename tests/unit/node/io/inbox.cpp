@@ -18,7 +18,7 @@ TEST_CASE("on overflow, a lagged event replaces the oldest events and counts the
     auto const queue = std::make_shared<inbox>();
     for (unsigned i = 0; i < inbox::capacity + 5; ++i) queue->push(event{.kind = event_kind::member_up});
     std::vector<event> got;
-    while (queue->poll(0s, [&](event const& e) { got.push_back(e); }) != 0) {}
+    queue->poll(0s, [&](event const& e) { got.push_back(e); });
     REQUIRE(got.size() == inbox::capacity + 1);
     CHECK(got.front().kind == event_kind::lagged);
     CHECK(got.front().count == 5);
