@@ -86,6 +86,13 @@ private:
 inline void copy_bytes(byte_view from, byte_span to) noexcept {
     if (!from.empty()) std::memcpy(to.data(), from.data(), from.size());
 }
+/// Returns true if both are equal. Takes the same time wherever they differ, so that a secret does not leak.
+[[nodiscard]] constexpr bool constant_time_equal(byte_view left, byte_view right) noexcept {
+    if (left.size() != right.size()) return false;
+    unsigned difference = 0;
+    for (std::size_t i = 0; i < left.size(); ++i) difference |= std::to_integer<unsigned>(left[i] ^ right[i]);
+    return difference == 0;
+}
 
 /// Returns the big-endian integer at `from`. The caller makes sure that `sizeof(T)` bytes can be read there.
 template <std::unsigned_integral T>

@@ -67,11 +67,7 @@ struct lease_id {
     [[nodiscard]] friend constexpr bool operator==(lease_id const&, lease_id const&) noexcept = default;
     /// Returns true if `given` is this lease. Takes the same time for all values. A lease of zeros admits none.
     [[nodiscard]] constexpr bool admits(lease_id const& given) const noexcept {
-        unsigned differs = 0;
-        for (std::size_t i = 0; i < bytes.size(); ++i) {
-            differs |= std::to_integer<unsigned>(bytes[i] ^ given.bytes[i]);
-        }
-        return differs == 0 && static_cast<bool>(*this);
+        return constant_time_equal(bytes, given.bytes) && static_cast<bool>(*this);
     }
 };
 

@@ -320,11 +320,7 @@ public:
 private:
     /// Takes the same time for all texts of the same length.
     [[nodiscard]] static bool same_secret(std::string_view given, std::string_view secret) noexcept {
-        if (given.size() != secret.size()) return false;
-        unsigned differs = 0;
-        for (std::size_t i = 0; i < secret.size(); ++i)
-            differs |= static_cast<unsigned char>(given[i]) ^ static_cast<unsigned char>(secret[i]);
-        return differs == 0;
+        return constant_time_equal(as_bytes(given), as_bytes(secret));
     }
     [[nodiscard]] authority::turn turn(moment const& at, registry_outbox& out) noexcept {
         return {table_, at, out.changes, counters_};

@@ -414,3 +414,14 @@ TEST_CASE("every character at every place of a hexadecimal text is judged for it
         }
     }
 }
+
+TEST_CASE("a constant-time comparison notices a difference in any byte, and in the length") {
+    std::string const secret = "secret";
+    CHECK(peerkit::constant_time_equal(peerkit::as_bytes(secret), peerkit::as_bytes("secret")));
+    CHECK_FALSE(peerkit::constant_time_equal(peerkit::as_bytes(secret), peerkit::as_bytes("secre")));
+    for (std::size_t i = 0; i < secret.size(); ++i) {
+        std::string guess = secret;
+        guess[i] = '_';
+        CHECK_FALSE(peerkit::constant_time_equal(peerkit::as_bytes(secret), peerkit::as_bytes(guess)));
+    }
+}

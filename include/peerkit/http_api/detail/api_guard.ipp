@@ -38,14 +38,6 @@ namespace detail {
     return name == own || name == own.substr(0, own.find('.'));
 }
 
-/// Compares two texts in the same time wherever they differ.
-[[nodiscard]] inline bool same_secret(std::string_view one, std::string_view other) noexcept {
-    if (one.size() != other.size()) return false;
-    unsigned difference = 0;
-    for (std::size_t i = 0; i < one.size(); ++i) difference |= static_cast<unsigned char>(one[i] ^ other[i]);
-    return difference == 0;
-}
-
 inline api_refusal other_name(http_request const& request) {
     return {403, "the URL calls this machine " + in_quotes(request.header("host")) +
                      "; write localhost or an address of this machine there, or give the node a token"};
@@ -124,7 +116,8 @@ PEERKIT_DECL api_guard::credentials api_guard::credentials_of(http_request const
     std::string_view const sent = request.header("authorization");
     if (sent.empty()) return credentials::none;
     auto const shown = peerkit::detail::bearer_token(sent);
-    return !token.empty() && shown && detail::same_secret(*shown, token) ? credentials::right : credentials::wrong;
+    bool const is_right = !token.empty() && shown && constant_time_equal(as_bytes(*shown), as_bytes(token));
+    return is_right ? credentials::right : credentials::wrong;
 }
 
 } // namespace net
