@@ -173,7 +173,8 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> ban(node_id const& id, time_point now, outbox& out);
     /// @copydoc net::node_base::unban
     [[nodiscard]] PEERKIT_DECL result<void> unban(node_id const& id, time_point now, outbox& out);
-    /// @copydoc net::node_base::compare_with
+    /// Runs anti-entropy of the member list and entries with a live member now, because the two are known to differ.
+    /// Does nothing within `tunables::exchange_least` of the previous call.
     PEERKIT_DECL void compare_with(node_id const& id, time_point now, outbox& out);
     /// @copydoc net::node_base::force_leave
     /// @note An engine that does not run returns `not_running`.

@@ -4,9 +4,9 @@
 #define PEERKIT_SIMNET_DETAIL_CLUSTER_IPP
 
 #include <peerkit/io/detail/tasks.hpp>
+#include <peerkit/sim/invariants.hpp>
 #include <peerkit/simnet/cluster.hpp>
 #include <peerkit/simnet/detail/process_host.hpp>
-#include <peerkit/sim/invariants.hpp>
 
 #include <asio/co_spawn.hpp>
 
