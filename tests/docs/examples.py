@@ -41,6 +41,7 @@ GCC_FLAGS += ["-Wno-subobject-linkage"]  # applies only to headers, but #line ma
 FRAGMENT_FLAGS = ["-Wno-unused-variable", "-Wno-unused-but-set-variable"]
 CODE = re.compile(r"@code(?:\{\.cpp\})?(?!\{)(.*?)@endcode", re.DOTALL)
 INCLUDE = re.compile(r"^\s*#include <(.+)>", re.MULTILINE)
+NAMESPACE = re.compile(r"^namespace (\S+) \{(?!\n(?:class \w+;\n)+\})", re.MULTILINE)  # not for forward declarations
 SAVED_HEADER = re.compile(r"^<!-- file: (\w+\.hpp) -->\n```cpp\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 DEFINITION = re.compile(r"\s*(?:#|(?:template|struct|class|enum|union|namespace|using|inline|extern)\b)")
 CONTROL = re.compile(r"\s*(?:\{|(?:if|else|for|while|do|switch|try|catch)\b)")
@@ -169,7 +170,7 @@ def all_examples() -> Iterator[tuple[str, Example]]:
             yield "pages", example
     for name in tree.headers(ROOT):
         text = (ROOT / "include" / name).read_text(encoding="utf-8")
-        spaces = [space for space in re.findall(r"^namespace (\S+) \{", text, re.MULTILINE) if "detail" not in space]
+        spaces = [space for space in NAMESPACE.findall(text) if "detail" not in space]
         layer = tree.layer_of(name)
         if spaces or name.count("/") < 3 or (layer == "core" and "detail {" not in text):
             context = layer if layer in ("core", "simnet") else spaces[0] if spaces else "pages"
