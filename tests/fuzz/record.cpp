@@ -52,7 +52,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     for (wire::service_view const& s : record->services()) {
         require_inside(s.name, bytes);
         require_inside(s.info, bytes);
-        require(record->find_service(s.name) == s);
+        for (wire::service_view const& other : record->services()) require(other.name != s.name || other == s);
     }
     byte_view const blocks = record->blocks();
     require(record->services().after() + blocks.size() == record->signature().data());
