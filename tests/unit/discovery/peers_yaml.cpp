@@ -174,6 +174,20 @@ TEST_CASE("any other structure refuses the whole document, with its line and col
     check_fault("- db1\r\n- \u00fc\x01", "2:4", "invalid syntax");
 }
 
+TEST_CASE("a key that runs into its value is refused, rather than dropped with it") {
+    for (char const* const pair : {"port:9100", "zone:a", "port=9100", "'port:9100'"}) {
+        CAPTURE(pair);
+        check_fault("- {host: db1, " + std::string{pair} + "}", "1:15", "a colon and a space");
+        check_fault("- {host: db1, labels: {" + std::string{pair} + "}}", "1:24", "a colon and a space");
+    }
+    check_fault(R"([{"host":"db1",port:9100}])", "1:16", "a colon and a space", peers_format::json);
+}
+
+TEST_CASE("a syntax error from a tab or an IPv6 address names the remedy") {
+    check_fault("peers:\n\t- db1\n", "2:1", "spaces, not tabs");
+    check_fault("- db1\n- [::1]:9100\n", "2:4", "in quotes");
+}
+
 TEST_CASE("documents that are too deep or too large are refused where they reach the limit") {
     check_fault(repeated("[", 500'000), "1:9", "nested too deeply");
     check_fault(repeated("- a\n", 200'000), "2051:3", "limited to 1024 entries");

@@ -91,7 +91,18 @@ private:
         if (parser_.context != nullptr)
             advice +=
                 std::string{" "} + parser_.context + " from line " + std::to_string(parser_.context_mark.line + 1);
-        return refuse(place_of(parser_.problem_mark), std::move(advice));
+        entry_place const place = place_of(parser_.problem_mark);
+        return refuse(place, advice.append(remedy_at(place.offset)));
+    }
+
+    /// Says how to fix the two most common syntax errors, if the line of `offset` has one.
+    [[nodiscard]] std::string_view remedy_at(std::size_t offset) const noexcept {
+        std::size_t const start = offset == 0 ? 0 : text_.find_last_of("\r\n", offset - 1) + 1;
+        std::string_view const line = text_.substr(start, text_.find_first_of("\r\n", offset) - start);
+        if (line.find('\t') < line.find_first_not_of(" \t")) return "; indent with spaces, not tabs";
+        if (line.find("]:") != std::string_view::npos || line.find("[:") != std::string_view::npos)
+            return "; put an IPv6 address with its brackets in quotes";
+        return {};
     }
 
     /// Reads the node that the current event begins.
@@ -130,6 +141,8 @@ private:
                 return refuse(child.place, "a list is limited to " + std::to_string(max_entries_) + " entries");
             bool const is_key = parent.type == yaml_node::kind::mapping && parent.children.size() % 2 == 0;
             if (is_key && !check_key(child, parent)) return false;
+            bool const is_value = parent.type == yaml_node::kind::mapping && !is_key;
+            if (is_value && !check_value(parent.children.back(), child)) return false;
             parent.children.push_back(std::move(child));
         }
         return false;
@@ -144,6 +157,12 @@ private:
             if (mapping.children[i].text == key.text) return refuse(key.place, "this key appears twice");
         }
         return true;
+    }
+
+    /// YAML reads `{port:9100}` as the key "port:9100" without a value, so the port would be lost.
+    [[nodiscard]] bool check_value(yaml_node const& key, yaml_node const& value) {
+        if (value.type != yaml_node::kind::null || key.text.find_first_of(":=") == std::string::npos) return true;
+        return refuse(key.place, "write a colon and a space between a key and its value, as in port: 9100");
     }
 
     /// libyaml counts characters, not bytes. Its marks come almost in order, so a cursor follows them.
