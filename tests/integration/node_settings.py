@@ -242,7 +242,7 @@ class Flags(Case):
             (["--peers", "db2,me:abab@db1"], ["--peers 'db2,me:****@db1'"]),
             (["--port", ""], ["--port: missing value"]),
             (["--service", "sql:5432"], ["'sql=5432'", 'upgrade step "Old spellings"']),
-            (["--service", "sql", "5432"], ["unexpected argument '5432'"]),
+            (["--service", "sql", "5432"], ["unexpected argument '5432'", "'sql=5432'"]),
             (["--on-event", "true", "false"], ["--on-event 'true false'"]),
             (["--on-event", "message=/bin/sh", "./x.sh"], ["--on-event 'message=/bin/sh ./x.sh'"]),
         ):

@@ -286,12 +286,23 @@ void command_line::refuse_word(std::vector<word> const& all, std::size_t at) con
     if (std::any_of(commands_.begin(), commands_.end(), is_named))
         throw refusal{what + " is a command and must come first: " + program_ + " " + one.text};
     // The health checks of Compose projects from release 0.4 have this form.
-    if (chosen_->settings.find("--api") != nullptr && one.text.find(':') != std::string::npos &&
-        peerkit::endpoint::parse(one.text))
-        throw refusal{"unexpected argument " + what + "; name the node with --api; see upgrade step \"Old spellings\""};
+    auto const address = std::find_if(all.begin(), all.end(), [&one](word const& other) {
+        if (other.of != nullptr || other.text.find(':') == std::string::npos) return false;
+        // Another argument may be a key, such as user:42.
+        return &other == &one ? peerkit::endpoint::parse(other.text).has_value()
+                              : peerkit::ip_endpoint::parse(other.text).has_value();
+    });
+    if (chosen_->settings.find("--api") != nullptr && address != all.end()) {
+        throw refusal{"unexpected argument " + guarded(address->text) +
+                      "; name the node with --api; see upgrade step \"Old spellings\""};
+    }
     word const* const before = at == 0 ? nullptr : &all[at - 1];
     if (before == nullptr || (before->of != nullptr && before->of->what == kind::yes_no))
         throw refusal{"unexpected argument " + what + "; flags begin with --. Usage: " + usage(*chosen_)};
+    if (before->of != nullptr && before->of->flag() == "--service" && peerkit::parse_port(one.text)) {
+        throw refusal{"unexpected argument " + what + "; the port follows '=', as in " +
+                      shown(before->text + "=" + one.text) + "; see upgrade step \"Old spellings\""};
+    }
     // "--name 'db 1'"
     std::string const together = shown(before->text), flag = before->of == nullptr ? "" : before->of->flag() + " ";
     std::string const form = flag.empty() ? ". Usage: " + usage(*chosen_) : "";

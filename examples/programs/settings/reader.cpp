@@ -621,6 +621,7 @@ std::string reader::explain_line(line const& one) const {
         if (s.in_files && s.is_flag) names.push_back(s.name);
     }
     std::string_view const name = one.name;
+    if (name.starts_with('[')) return "unknown setting " + guarded(name) + "; there are no sections, so remove it";
     auto const meant = nearest(name.starts_with(of_all) ? name.substr(of_all.size()) : name, names);
     return "unknown setting " + (meant.empty() ? guarded(name) : shown(name)) +
            (one.has_value ? "" : "; expected `name = value`") +

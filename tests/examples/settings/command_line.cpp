@@ -103,6 +103,8 @@ TEST_CASE("words without flags are read in their order, and those behind -- as t
     CHECK(why_not({"look", ""}) == "MEMBER: is empty");
     CHECK(why_not({"look", "a", "b", "c"}).starts_with("unexpected argument 'c'"));
     CHECK(why_not({"look", "a", "b", "127.0.0.1:8000"}).find("name the node with --api") != std::string::npos);
+    CHECK(why_not({"look", "127.0.0.1:8000", "a", "b"}).find("name the node with --api") != std::string::npos);
+    CHECK(why_not({"look", "user:42", "a", "b"}).starts_with("unexpected argument 'b'; quote"));
 }
 
 TEST_CASE("a flag wins over its variable, which only the commands read that have it") {

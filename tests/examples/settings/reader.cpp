@@ -226,7 +226,8 @@ TEST_CASE("a file of variables is a settings file, and one with sections is not"
     CHECK(s.port == 9100);
     CHECK(s.network == "lab");
     CHECK(s.roles == texts{"web"});
-    CHECK(of_file("[registry]\nport = 1").starts_with("node.conf:1: unknown setting '[registry]'"));
+    CHECK(of_file("[registry]\nport = 1")
+              .starts_with("node.conf:1: unknown setting '[registry]'; there are no sections"));
 }
 
 TEST_CASE("a number may have its unit") {
