@@ -288,9 +288,8 @@ void command_line::refuse_word(std::vector<word> const& all, std::size_t at) con
     // The health checks of Compose projects from release 0.4 have this form.
     auto const address = std::find_if(all.begin(), all.end(), [&one](word const& other) {
         if (other.of != nullptr || other.text.find(':') == std::string::npos) return false;
-        // Another argument may be a key, such as user:42.
-        return &other == &one ? peerkit::endpoint::parse(other.text).has_value()
-                              : peerkit::ip_endpoint::parse(other.text).has_value();
+        auto const parsed = peerkit::endpoint::parse(other.text);
+        return parsed && (&other == &one || !parsed->is_host_name()); // another argument may be a key such as user:42
     });
     if (chosen_->settings.find("--api") != nullptr && address != all.end()) {
         throw refusal{"unexpected argument " + guarded(address->text) +
