@@ -292,7 +292,7 @@ private:
 
 /// Returns the CPU model of a world. The first call attaches it, and only that call's `costs` count.
 template <SimulatedNode Node>
-cpu_model<Node>& cpu_of(world<Node>& extended, cpu_costs const& costs = {}) {
+cpu_model<Node>& cpu_of(world<Node>& extended, cpu_costs costs = {}) {
     return detail::world_extension<Node>::template attach<cpu_model<Node>>(extended, costs);
 }
 

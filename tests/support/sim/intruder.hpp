@@ -344,7 +344,7 @@ private:
 
 /// Adds an intruder to a world. A world has only one, so a second call returns the first.
 template <SimulatedNode Node>
-intrusion<Node> const& intrude(world<Node>& target, intruder_options const& options) {
+intrusion<Node> const& intrude(world<Node>& target, intruder_options options) {
     return detail::world_extension<Node>::template attach<intrusion<Node>>(target, options);
 }
 
