@@ -1,7 +1,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # One INTERFACE target and export set per component, install rules, and the tests, examples and benchmarks.
 
-cmake_minimum_required(VERSION 3.24...4.1)
+cmake_minimum_required(VERSION 3.24...4.4)
 
 # The version is stated once, in the header every other header includes.
 file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/include/peerkit/detail/config.hpp" peerkit_version_lines

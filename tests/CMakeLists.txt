@@ -4,7 +4,7 @@
 
 peerkit_require_components("the tests" ${peerkit_components})
 find_package(doctest CONFIG REQUIRED)
-find_package(Python3 3.9 REQUIRED COMPONENTS Interpreter)
+find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)
 
 option(PEERKIT_TEST_BATCHES "Compile many test files at a time: sooner from nothing, later after a change" OFF)
 set(PEERKIT_TESTS "" CACHE STRING "Only tests in C++ whose path matches this, as in /unit/net/node; empty: all")

@@ -26,7 +26,7 @@ jobs:
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
           && '["quick", "programs", "released", "sanitizers", "threads", "style"]'
           || '["packages", "servers", "consul", "openapi", "fuzz", "sweep", "mutations-1", "mutations-2", "mutations-3", "promises",
-          "newest", "compilers", "asan", "asan-simulations", "asan-programs", "clang-programs", "headers", "without-cmake",
+          "debian", "newest", "compilers", "asan", "asan-simulations", "asan-programs", "clang-programs", "headers", "without-cmake",
           "porcupine", "model", "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed", "macos", "freebsd"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
@@ -42,7 +42,7 @@ jobs:
         with:
           fetch-depth: 0 # tests build earlier releases
       - uses: mamba-org/setup-micromamba@v2
-      - if: matrix.job == 'servers' || matrix.job == 'consul' || matrix.job == 'openapi'
+      - if: matrix.job == 'servers' || matrix.job == 'consul' || matrix.job == 'openapi' || matrix.job == 'porcupine'
         uses: actions/setup-go@v6
         with:
           go-version: stable

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # What `peerkit-node compose` writes fits the schema of Compose files, and what it reads fits docs/network.schema.json.
-"""Needs PEERKIT_EXAMPLES_DIR with peerkit-node, and jsonschema (Debian: python3-jsonschema); exits with 77 without."""
+"""Needs PEERKIT_EXAMPLES_DIR with peerkit-node, and jsonschema; exits with 77 without."""
 import copy
 import json
 import os
@@ -16,7 +16,7 @@ from harness import skipping
 try:
     import jsonschema
 except ImportError:
-    skipping.skip("Python has no jsonschema (Debian: python3-jsonschema)")
+    skipping.skip("Python has no jsonschema")
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve() / "peerkit-node"

@@ -87,7 +87,7 @@ class Direct(DataCase):
 
     def test_python_requests(self):
         if not importlib.util.find_spec("requests"):
-            self.skipTest("Python has no requests (Debian: python3-requests)")
+            self.skipTest("Python has no requests")
         self.check_client(sys.executable, "-c", REQUESTS)
 
     if FULL:

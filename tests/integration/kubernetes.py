@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Nodes that start as examples/kubernetes describes find each other through the API server, and pass the probes.
-"""Needs PEERKIT_EXAMPLES_DIR with peerkit-node, root, openssl and PyYAML (Debian: python3-yaml); exits with 77 if something is
+"""Needs PEERKIT_EXAMPLES_DIR with peerkit-node, root, openssl and PyYAML; exits with 77 if something is
 missing, but with 1 where CI=true. With PEERKIT_FULL=1 the API server is a real one, from conda-forge; otherwise a script."""
 import http.client
 import http.server
@@ -241,7 +241,7 @@ def missing() -> "str | None":
     if not PROGRAM.exists():
         return f"{PROGRAM} was not built"
     if yaml is None:
-        return "Python has no yaml (Debian: python3-yaml)"
+        return "Python has no yaml"
     if subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True).returncode != 0:
         return "this needs root and permission to make namespaces"
     return None

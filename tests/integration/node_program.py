@@ -104,14 +104,9 @@ def until(condition, what, *nodes):
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.scratch = pathlib.Path(self.enterContext_(tempfile.TemporaryDirectory(prefix="pk-", dir="/tmp")))
+        self.scratch = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="pk-", dir="/tmp")))
         self.key = self.scratch / "net.psk"
         self.assertEqual(call("psk", self.key).returncode, 0)
-
-    def enterContext_(self, context):  # unittest has its own from Python 3.11 on
-        value = context.__enter__()
-        self.addCleanup(context.__exit__, None, None, None)
-        return value
 
     def node(self, *words, key=None, **more):
         """A node of the network of this test, ended with it."""
@@ -539,7 +534,7 @@ class Operating(Case):
     def test_a_node_that_runs_out_of_file_descriptors_warns(self):
         # UBSan opens a pipe to check a vptr, and reports the object as invalid if it cannot. The inherited
         # descriptors keep usage above the warning threshold of 90% when a few are left free for that.
-        node = self.node(pass_fds=[self.enterContext_(open(os.devnull)).fileno() for _ in range(100)])
+        node = self.node(pass_fds=[self.enterContext(open(os.devnull)).fileno() for _ in range(100)])
         process = pathlib.Path(f"/proc/{node.process.pid}")
         spare = 6 if "libubsan" in (process / "maps").read_text() else 0
         limit = len(os.listdir(process / "fd")) + spare
@@ -548,7 +543,7 @@ class Operating(Case):
 
     def test_a_node_whose_output_is_not_read_goes_on_and_tells_what_is_missing(self):
         reading, writing = os.pipe()
-        output = self.enterContext_(os.fdopen(reading))
+        output = self.enterContext(os.fdopen(reading))
         node = self.node("--format", "json", stdout=writing)
         os.close(writing)
 
@@ -584,7 +579,7 @@ class Operating(Case):
             def log_message(self, *_):
                 pass
 
-        etcd = self.enterContext_(http.server.HTTPServer(("127.0.0.1", 0), Etcd))
+        etcd = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Etcd))
         threading.Thread(target=etcd.serve_forever, daemon=True).start()
         self.addCleanup(etcd.shutdown)
         node = self.node("--registry-protocol", "etcd", "--registry", f"http://127.0.0.1:{etcd.server_port}")

@@ -2,7 +2,7 @@
 # peerkit for another platform, with the tests that can run there in an emulator. tests/run/platforms.sh builds this
 # project. SOURCES is the folder of sources.sh; without it, the dependencies are those of the system.
 
-cmake_minimum_required(VERSION 3.24...4.1)
+cmake_minimum_required(VERSION 3.24...4.4)
 project(peerkit_platform LANGUAGES C CXX)
 cmake_path(GET PROJECT_SOURCE_DIR PARENT_PATH tests)
 set(generated "${PROJECT_BINARY_DIR}/generated")

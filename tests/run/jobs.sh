@@ -26,8 +26,8 @@ group_packaging() { # installation, vcpkg, Conan, the tutorial, and builds witho
     echo packages demo without-cmake headers benchmarks
 }
 
-group_toolchains() { # the newest compilers and libraries, and more sanitizer builds
-    echo compilers newest asan asan-simulations asan-programs clang-programs
+group_toolchains() { # the oldest and newest compilers and libraries, and more sanitizer builds
+    echo debian compilers newest asan asan-simulations asan-programs clang-programs
 }
 
 group_platforms() { # Windows, macOS, FreeBSD, musl, arm64 and s390x, cross-compiled or emulated
@@ -69,15 +69,16 @@ job_sanitizers() { # unit tests and fuzz corpora with clang's address and undefi
     build_and_test unit program_parts determinism corpora
 }
 
-job_threads() { # the layers that run threads, with the thread sanitizer
+job_threads() { # the layers that run threads, with the thread sanitizer, and with g++ 12 if it is installed
     install_basics
-    configure test-tsan
+    # These layers have the coroutines, which must keep avoiding the bugs of the oldest supported g++.
+    configure test-tsan "-DCMAKE_CXX_COMPILER=$(command -v g++-12 || command -v g++)"
     build_and_test net store
 }
 
 job_style() { # formatting, linters, the rules of the layers, and the manual's links and examples
-    install_basics git clang-format-19 clang-tidy-19 doxygen python3-venv python3-jsonschema python3-yaml libbenchmark-dev \
-        libnats-dev libboost-dev
+    install_basics git clang-format-19 clang-tidy-19 doxygen python3-venv libbenchmark-dev libnats-dev libboost-dev
+    use_python_libraries "$build_root/tools" jsonschema pyyaml
     configure test-gcc
     run_tests lint manual
     local tool
@@ -93,7 +94,7 @@ job_packages() { # the installed package, FetchContent, vcpkg, Conan and the tut
 }
 
 job_servers() { # real Tailscale, Kubernetes, DNS clients and containers, and the long integration tests; needs Go
-    install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish python3-venv
+    install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish
     command -v node >/dev/null || install_packages nodejs
     [ "${CI:-}" != true ] || install_packages nginx-light haproxy # Debian starts them, so only a build server gets them
     configure test-gcc
@@ -111,9 +112,9 @@ job_consul() { # nodes that find each other through a real Consul; needs Go
 }
 
 job_openapi() { # Go clients generated from both OpenAPI files call every operation of the real servers; needs Go
-    install_basics iproute2 util-linux python3-venv python3-jsonschema python3-yaml
+    install_basics iproute2 util-linux python3-venv
+    use_python_libraries "$build_root/tools" jsonschema pyyaml
     command -v java >/dev/null || install_packages default-jre-headless
-    command -v go >/dev/null || install_packages golang-go ca-certificates
     configure test-gcc
     build_tests openapi
     check "generating the clients" bash tests/integration/openapi/build.sh "$tree/openapi"
@@ -122,7 +123,6 @@ job_openapi() { # Go clients generated from both OpenAPI files call every operat
 
 job_porcupine() { # Porcupine checks the map histories of real processes; needs root and Go
     install_basics iproute2 util-linux
-    command -v go >/dev/null || install_packages golang-go ca-certificates
     configure test-gcc
     build_tests porcupine
     check "building the history checker" bash tests/integration/porcupine/build.sh "$tree/porcupine"
@@ -161,6 +161,11 @@ job_promises() { # the checker of histories notices a seeded bug for each promis
     install_basics
     configure test-gcc
     check "seeded bugs against promises" python3 -B tests/break_promises.py --jobs "$JOBS" "$tree"
+}
+
+job_debian() { # the jobs quick and released with Debian's own g++, CMake and Python, even if newer ones are the default
+    check "Debian's tools" env PATH=/usr/sbin:/usr/bin:/sbin:/bin "PEERKIT_BUILD_ROOT=$build_root/debian" \
+        tests/run.sh quick released
 }
 
 job_newest() { # unit tests with the newest compiler and libraries, those of Debian unstable; needs root

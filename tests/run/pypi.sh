@@ -1,5 +1,5 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Part of the test scripts: installs tools from PyPI, each into an environment of its own.
+# Part of the test scripts: installs tools and libraries from PyPI, each into an environment of its own.
 
 # from_pypi <folder> <package> [<version>]: prints the environment. The default version is that of tests/requirements.txt.
 from_pypi() {
@@ -13,6 +13,17 @@ from_pypi() {
             touch "$environment/complete" || return
     fi
     echo "$environment"
+}
+
+# use_python_libraries <folder> <packages...>: lets python3 import them. Debian's packages would serve only its own Python.
+use_python_libraries() {
+    local folder package environment
+    folder=$1/$(python3 -c 'import sys; print(sys.implementation.cache_tag)')
+    for package in "${@:2}"; do
+        environment=$(from_pypi "$folder" "$package") || return
+        PYTHONPATH=$(echo "$environment"/lib/python*/site-packages)${PYTHONPATH:+:$PYTHONPATH}
+    done
+    export PYTHONPATH
 }
 
 # use_zig <folder> [<version>]: sets zig to the folder of Zig's clang, which has the headers and C libraries of many systems.

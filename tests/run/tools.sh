@@ -15,7 +15,8 @@ install_for_integration() {
         set -- dnsmasq-base knot avahi-daemon avahi-utils dbus etcd-server prometheus chromium-driver systemd "$@"
     fi
     install_basics git pkg-config make iproute2 util-linux nftables procps curl jq openssl bind9-dnsutils dpkg-dev file man-db \
-        python3-jsonschema python3-requests python3-yaml "$@"
+        python3-venv "$@"
+    use_python_libraries "$build_root/tools" jsonschema pyyaml requests
 }
 
 # install_packages <names of Debian...>

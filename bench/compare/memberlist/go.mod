@@ -1,6 +1,6 @@
 module peerkit.test/compare/memberlist
 
-go 1.26.8
+go 1.27
 
 require (
 	github.com/hashicorp/go-msgpack/v2 v2.1.5

@@ -1,7 +1,7 @@
 // What the test with a real agent builds: Consul as released.
 module peerkit/tests/integration/consul
 
-go 1.26.6
+go 1.27
 
 require github.com/hashicorp/consul v1.20.1
 

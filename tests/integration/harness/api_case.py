@@ -18,7 +18,7 @@ try:
     import jsonschema
     import yaml
 except ImportError:
-    skipping.skip("Python has no jsonschema or yaml (Debian: python3-jsonschema, python3-yaml)")
+    skipping.skip("Python has no jsonschema or yaml")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 DOCUMENT = yaml.safe_load((ROOT / "docs/node_openapi.yaml").read_text())

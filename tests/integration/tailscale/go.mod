@@ -1,7 +1,7 @@
 // What the test with real daemons builds: tailscaled and the tailscale command as released, and a control server.
 module peerkit/tests/integration/tailscale
 
-go 1.26.6
+go 1.27
 
 require tailscale.com v1.102.5
 
