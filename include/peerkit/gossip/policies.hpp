@@ -14,8 +14,22 @@
 #include <peerkit/gossip/peer_selection.hpp>
 #include <peerkit/wire/compression.hpp>
 
+#include <type_traits>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
+namespace detail {
+
+/// An invalid policy stops the build. `Previous` then stands in for it, so that no pages of further errors follow.
+template <bool IsValid, typename Policy, typename Previous>
+struct checked_policy {
+    static_assert(IsValid, "peerkit: this policy is invalid; see the first error");
+    using type = std::conditional_t<IsValid, Policy, Previous>;
+};
+template <bool IsValid, typename Policy, typename Previous>
+using valid_or = typename checked_policy<IsValid, Policy, Previous>::type;
+
+} // namespace detail
 
 /// The policies of a node, as the template argument of `net::basic_node`, `node::node_logic` and `gossip::engine`. The
 /// first three have no default. `net::node` and `net::open_node` are made with the usual policies.
@@ -54,24 +68,30 @@ struct policies {
     /// The same policies with another announcement handler.
     template <typename Other>
         requires(check_announcement_handler<Other>())
-    using with_announcements = policies<Signing, Sealing, Random, Other, Repair, Detector, Compression, Selection>;
+    using with_announcements =
+        policies<Signing, Sealing, Random, detail::valid_or<AnnouncementHandler<Other>, Other, Announcements>, Repair,
+                 Detector, Compression, Selection>;
     /// The same policies with another way of repair.
     template <typename Other>
         requires(check_anti_entropy<Other>())
     using with_anti_entropy =
-        policies<Signing, Sealing, Random, Announcements, Other, Detector, Compression, Selection>;
+        policies<Signing, Sealing, Random, Announcements, detail::valid_or<AntiEntropy<Other>, Other, Repair>, Detector,
+                 Compression, Selection>;
     /// The same policies with another failure detector.
     template <typename Other>
         requires(check_failure_detector<Other>())
-    using with_detector = policies<Signing, Sealing, Random, Announcements, Repair, Other, Compression, Selection>;
+    using with_detector = policies<Signing, Sealing, Random, Announcements, Repair,
+                                   detail::valid_or<FailureDetector<Other>, Other, Detector>, Compression, Selection>;
     /// The same policies with another compression.
     template <typename Other>
         requires(wire::check_compression<Other>())
-    using with_compression = policies<Signing, Sealing, Random, Announcements, Repair, Detector, Other, Selection>;
+    using with_compression = policies<Signing, Sealing, Random, Announcements, Repair, Detector,
+                                      detail::valid_or<wire::Compression<Other>, Other, Compression>, Selection>;
     /// The same policies with another peer selection.
     template <typename Other>
         requires(check_peer_selection<Other>())
-    using with_peer_selection = policies<Signing, Sealing, Random, Announcements, Repair, Detector, Compression, Other>;
+    using with_peer_selection = policies<Signing, Sealing, Random, Announcements, Repair, Detector, Compression,
+                                         detail::valid_or<PeerSelection<Other>, Other, Selection>>;
 };
 
 } // namespace gossip
