@@ -129,7 +129,7 @@ class RegistryEtcdWithCertificates(unittest.TestCase):
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
         self.directory = pathlib.Path(scratch.name)
-        self.certify("authority")
+        self.certify("authority", "-addext", "keyUsage=critical,keyCertSign")  # Python 3.13 and later require it
         by = ("-CA", self.directory / "authority.pem", "-CAkey", self.directory / "authority.key")
         for name in ("server", "node"):
             self.certify(name, *by, "-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE")
