@@ -55,7 +55,7 @@ def compile_once(command: list[str], where: pathlib.Path) -> Cost:
 def least_in_turns(commands: list[list[str]], where: pathlib.Path, runs: int) -> list[Cost]:
     """Taking turns, all commands meet the same load of a shared machine."""
     turns = [[compile_once(command, where) for command in commands] for _ in range(runs)]
-    return [min(costs) for costs in zip(*turns)]
+    return [min(costs) for costs in zip(*turns, strict=True)]
 
 
 def write_project(where: pathlib.Path) -> None:

@@ -110,7 +110,7 @@ def bars(comparison: Comparison, results: Figures) -> dict[str, list[Bar]]:
         column = [{key.removeprefix(prefix): value for key, value in results.items() if key.startswith(prefix)}
                   for prefix in prefixes]
         if any(column):
-            for group, figures in zip(groups.values(), column):
+            for group, figures in zip(groups.values(), column, strict=True):
                 group.append(Bar(name, colour, *(comparison.cell(figures) if figures else (0, "not measured"))))
     return groups
 

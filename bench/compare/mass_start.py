@@ -114,7 +114,7 @@ def main() -> None:
             real = [run_daemons(options.node, key, count) for _ in range(options.runs)]
             model = [run_model(options.stress, measures, count, cores, seed + 1) for seed in range(options.runs)]
             for kind, results in (("real", real), ("model", model)):
-                for field, values in zip(Result._fields, zip(*results)):
+                for field, values in zip(Result._fields, zip(*results, strict=True), strict=True):
                     name = f"{kind}{count}.{field}"
                     figures[name] = round(statistics.median(values), 2)
                     print(f"{name:24}{figures[name]:<10}from {min(values):.4g} to {max(values):.4g}", flush=True)

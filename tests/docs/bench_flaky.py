@@ -37,7 +37,8 @@ class Schedules(unittest.TestCase):
         plan = blackouts.schedule(0, 3000, 12)
         for host in FLAKY:
             outages = [outage for outage in plan.outages if outage.host == host]
-            for outage, following in zip(outages, [later.start for later in outages[1:]] + [plan.failures[0].start]):
+            next_faults = [later.start for later in outages[1:]] + [plan.failures[0].start]
+            for outage, following in zip(outages, next_faults, strict=True):
                 self.assertGreater(following - outage.start - outage.length, 30 if outage.length > 4 else 10)
 
     def test_stable_and_flaky_members_fail_once_each(self) -> None:

@@ -88,7 +88,7 @@ class Readers(unittest.TestCase):
         self.open_api()
         followers = [self.reader(m, f"{self.url}/events") for m in (self.there, self.here)]
         seen: list[list[str]] = [[], []]
-        for follower, lines in zip(followers, seen):
+        for follower, lines in zip(followers, seen, strict=True):
             assert follower.stdout is not None
             for line in follower.stdout:  # until the stream has begun
                 lines.append(line)
@@ -97,7 +97,7 @@ class Readers(unittest.TestCase):
         self.change("POST", "/events/deploy", b"token=abc123")
         self.here.process.terminate()  # the last event of the stream is that the node leaves
         until(lambda: self.here.process.poll() is not None, "the node stops", self.here)
-        texts = ["".join(lines) + f.communicate(timeout=PATIENCE)[0] for f, lines in zip(followers, seen)]
+        texts = ["".join(lines) + f.communicate(timeout=PATIENCE)[0] for f, lines in zip(followers, seen, strict=True)]
         self.assertIn("event: hidden", texts[0])
         self.assertIn("self-left", texts[0])
         self.assertNotIn("abc123", texts[0])

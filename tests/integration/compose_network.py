@@ -65,7 +65,8 @@ class Case(unittest.TestCase):
 class Nodes(Case):
     def test_three_nodes_form_a_cluster_and_name_their_published_ports_to_prometheus(self):
         ports = free_ports(6)
-        nodes = [{"address": "127.0.0.1", "gossip_port": g, "api_port": a} for g, a in zip(ports[:3], ports[3:])]
+        nodes = [{"address": "127.0.0.1", "gossip_port": g, "api_port": a}
+                 for g, a in zip(ports[:3], ports[3:], strict=True)]
         self.assertMade({"name": "lab", "discovery": "static", "nodes": nodes})
         services = json.loads((self.out / "compose.yaml").read_text())["services"].values()
         published = sorted(one["ports"][0].rpartition(":")[0] for one in services)

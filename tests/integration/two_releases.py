@@ -97,7 +97,7 @@ class TwoReleases(unittest.TestCase):
         self.assertEqual([node.id for node in self.nodes], ids)
 
     def test_each_release_finds_a_killed_node_of_the_other(self) -> None:
-        for node, program in zip(self.nodes, (OLD, PROGRAM, OLD, PROGRAM)):
+        for node, program in zip(self.nodes, (OLD, PROGRAM, OLD, PROGRAM), strict=True):
             self.start(node, program)
         self.meet()
         while len(self.nodes) > 2:

@@ -77,7 +77,7 @@ class Examples(MixedCluster):
             self.until(lambda p=player: any(set(COMPLETE) <= set(line.split()) for line in p.said().splitlines()), "all in a room")
 
     def test_each_platform_does_a_job_for_the_next(self):
-        for i, (worker, client) in enumerate(zip(COMPLETE, COMPLETE[1:] + COMPLETE[:1])):
+        for i, (worker, client) in enumerate(zip(COMPLETE, COMPLETE[1:] + COMPLETE[:1], strict=True)):
             self.start(worker, "job_queue", self.key, 9000 + i, "", "work")
             jobs = self.start(client, "job_queue", self.key, 9010 + i, f"127.0.0.1:{9000 + i}")
             jobs.stdin.write(b"1000\n")

@@ -12,7 +12,7 @@ HEAD_SIZE, MAX_PLAINTEXT = 38, 1136
 
 
 def _xor(left: bytes, right: bytes) -> bytes:
-    return bytes(a ^ b for a, b in zip(left, right))
+    return bytes(a ^ b for a, b in zip(left, right, strict=True))
 
 
 class Credentials:
@@ -107,7 +107,7 @@ class Credentials:
         suite_key = derive(self.network_key(head), 1)
         if not peer:
             return suite_key
-        ids, run_keys = zip(*sorted([(self.id, self.run_key), (peer.id, peer.run_key)]))
+        ids, run_keys = zip(*sorted([(self.id, self.run_key), (peer.id, peer.run_key)]), strict=True)
         secret = sodium.x25519(self._run_secret, peer.run_key)
         return _xor(suite_key, blake2b(256, b"peerkit/pair/2\0" + self.network_id + secret + b"".join(ids + run_keys)))
 
