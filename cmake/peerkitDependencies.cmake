@@ -288,6 +288,9 @@ macro(_peerkit_find_openssl)
         _peerkit_adopt(openssl OpenSSL::SSL)
         if(TARGET peerkit::dep_openssl)
             set_property(TARGET peerkit::dep_openssl PROPERTY INTERFACE_COMPILE_DEFINITIONS PEERKIT_HTTPS)
+            # Asio calls libcrypto too, which the SSL target of OpenSSL's own package files does not bring along.
+            set_property(TARGET peerkit::dep_openssl APPEND PROPERTY INTERFACE_LINK_LIBRARIES
+                "$<TARGET_NAME_IF_EXISTS:OpenSSL::Crypto>")
         endif()
     endif()
 endmacro()
