@@ -188,7 +188,7 @@ class World:
 
     def only(self, *dependencies):
         """CMake arguments for a system on which nothing but these dependencies of peerkit can be found."""
-        arguments = [f"-DCMAKE_MAKE_PROGRAM={self.cache['CMAKE_MAKE_PROGRAM']}"] + [
+        arguments = [f"-D{tool}={self.cache[tool]}" for tool in ("CMAKE_MAKE_PROGRAM", "CMAKE_AR", "CMAKE_RANLIB")] + [
             f"-DCMAKE_FIND_USE_{place}=OFF"
             for place in ("CMAKE_SYSTEM_PATH", "SYSTEM_ENVIRONMENT_PATH", "CMAKE_ENVIRONMENT_PATH", "PACKAGE_REGISTRY")
         ]
