@@ -36,6 +36,7 @@ NEAR = {
     "wire": (CORE, DATA),
     "gossip": (GOSSIP,),
     "node": (GOSSIP,),
+    "services": (GOSSIP,),
     "data": (DATA, CORE),
     "registry": (REGISTRY,),
     "registry_server": (REGISTRY, CORE),
