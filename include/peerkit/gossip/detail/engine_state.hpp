@@ -114,7 +114,10 @@ struct packet_notes {
         std::size_t mark_count = 0;
         bool whole = false; ///< too much differs: everything is to be exchanged
     };
-    std::optional<comparison> compared{};
+    /// Not defaulted, or g++ would clear the whole of `compared` for every packet.
+    packet_notes() noexcept : compared{std::nullopt} {}
+
+    std::optional<comparison> compared;
     byte_view proof{};                    ///< of an ack that the sender passes on
     byte_view timestamp{};                ///< of the next broadcast
     std::optional<std::uint8_t> source{}; ///< which announced address the packet came from, if that is remembered
