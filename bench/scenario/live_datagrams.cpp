@@ -8,6 +8,7 @@
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/io/detail/convert.hpp>
 #include <peerkit/net/node.hpp>
+#include <peerkit/node/node_core.hpp>
 
 #include <asio/buffer.hpp>
 #include <asio/io_context.hpp>
