@@ -246,6 +246,10 @@ run_one_test() {
     name=${name//\//.}
     [[ $1 != *.cpp || $1 == integration/* ]] || name+=.alone
     install_basics
+    if [[ $1 == integration/*.py ]]; then
+        install_packages python3-venv
+        use_python_libraries "$build_root/tools" jsonschema pyyaml requests
+    fi
     configure test-gcc "-DPEERKIT_ONE_TEST=$name"
     if ! ctest --test-dir "$tree" -N -L '^one$' | grep -q 'Total Tests: 1$'; then
         record failed "tests/$1 has no quick test of its own; run its job (see --list)"
