@@ -281,7 +281,8 @@ def check_composed_node(world, find_peerkit, *options):
 
     world.link_whole(build, "sodium", "simdjson", "cares")
     symbols = world.run("nm", "--demangle", "--defined-only", world.own / "whole")
-    expect(symbols, "::discovery::tailscale::", "::discovery::dns_pattern::", "::mdns_local_link::", "::registry::consul::")
+    expect(symbols, "::discovery::tailscale::", "::discovery::dns_pattern::", "::registry::consul::")
+    expect(symbols, "::net::detail::mdns_local_link::")
     optional = r"peerkit::\S*(data::detail|_map|pubsub|registry_server|registry_logic|node_api|http_server)::"
     if found := re.search(rf".*{optional}.*", symbols):
         raise Failed(f"peerkit::discovery compiles {found[0]}")
