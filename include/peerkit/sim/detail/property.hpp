@@ -49,6 +49,8 @@ enum class property : std::uint8_t {
     gossip_is_even = 54,           ///< no member receives much more than its share, even after churn
     joining_is_cheap = 55,         ///< a joiner's signature checks follow the number of live members
     reverts_lose_nothing = 56,     ///< messages arrive again shortly after a node is reverted to a snapshot
+    isolation = 57,                ///< sick members neither slow down detection nor keep healthy members busy
+    accounting = 58,               ///< a broadcast is delivered, or reported as lost
 };
 
 /// Returns the number and name of a property, such as "P8 no resurrection"; empty for `none`.
@@ -94,6 +96,8 @@ enum class property : std::uint8_t {
     case property::gossip_is_even: return "P54 gossip is evenly spread";
     case property::joining_is_cheap: return "P55 joining is cheap";
     case property::reverts_lose_nothing: return "P56 a revert loses no later message";
+    case property::isolation: return "P57 sick members are isolated";
+    case property::accounting: return "P58 every broadcast is accounted for";
     }
     return "an unknown property";
 }
