@@ -219,9 +219,10 @@ PEERKIT_DECL result<any_strategy> provider_table::make_checked(provider_text con
     auto made = known.schema.is_list ? make_list(strategy, context, rng) : known.make(options, context);
     if (!made) return made;
     if (!known.schema.is_list && context.around) *made = context.around(std::move(*made), strategy);
-    made = wrap(std::move(*made), options, rng);
-    if (auto const ok = detail::check_shared(options, strategy, *this); made && !ok) return fail(ok.error());
-    return made;
+    // Without exceptions, tl::expected 1.0 cannot assign a result whose value is move-only.
+    auto wrapped = wrap(std::move(*made), options, rng);
+    if (auto const ok = detail::check_shared(options, strategy, *this); wrapped && !ok) return fail(ok.error());
+    return wrapped;
 }
 
 PEERKIT_DECL result<any_strategy> provider_table::make_list(provider_text const& strategy,
