@@ -49,7 +49,8 @@ flags=(-std=c++20 -Wall -Wextra -Wconversion -Wshadow -Werror -I include -isyste
 
 if [ "$target" = macos ]; then
     # `zig c++` would set these paths and macros, but it cannot skip code generation.
-    compiler=("$zig/zig" clang --target=arm64-apple-macos15 -fsyntax-only -nostdinc -isystem "$dependencies"
+    # CMake passes no standard to a g++ whose default is C++20 or later.
+    compiler=("$zig/zig" clang --target=arm64-apple-macos15 -std=c++20 -fsyntax-only -nostdinc -isystem "$dependencies"
         "-isystem$zig/lib/"{libcxx/include,libcxxabi/include,include,libc/include/any-macos-any}
         -D_LIBCPP_{ABI_VERSION=1,ABI_NAMESPACE=__1,PSTL_BACKEND_SERIAL,HARDENING_MODE=_LIBCPP_HARDENING_MODE_NONE}
         -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE)
