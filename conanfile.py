@@ -62,6 +62,8 @@ class PeerkitConan(ConanFile):
         toolchain = CMakeToolchain(self)
         toolchain.cache_variables["PEERKIT_BUILD_TESTS"] = False
         toolchain.cache_variables["PEERKIT_BUILD_EXAMPLES"] = False
+        # Otherwise a cross build could find the build machine's OpenSSL.
+        toolchain.cache_variables["CMAKE_DISABLE_FIND_PACKAGE_OpenSSL"] = not self.options.http
         toolchain.generate()
 
     def package(self):
