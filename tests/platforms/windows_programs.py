@@ -38,8 +38,9 @@ class WindowsPrograms(PlatformCase):
             name, api = f"n{number}", 9100 + number
             flags = [*self.node_flags(number), "--state-dir", self.folder / "zust\u00e4ndig" / store, "--store", store]
             ids = []
-            for peers in (["--peers", "127.0.0.1:9000"], []):
-                node = self.start("windows", "peerkit-node", *flags, *peers)
+            # Nothing listens at port 9099. Without any seed in common, the node would discard its saved peers.
+            for peers in ("127.0.0.1:9000,127.0.0.1:9099", "127.0.0.1:9099"):
+                node = self.start("windows", "peerkit-node", *flags, "--peers", peers)
                 self.until(lambda a=api: states(a).get("n0") == "alive", "it joins")
                 ids += [one["id"] for one in get(api, "/members")["members"] if one["name"] == name]
                 node.send_signal(signal.SIGINT)
@@ -70,7 +71,9 @@ class WindowsPrograms(PlatformCase):
         state = ["--state-dir", self.folder / "state"]
         self.start("windows", "peerkit-node", *self.node_flags(1), *state)
         self.until(lambda: states(9101), "it runs")
-        self.assertIn("port 9001", self.call("windows", "peerkit-node", *self.node_flags(1), status=1))
+        self.assertIn("port 9101", self.call("windows", "peerkit-node", *self.node_flags(1), status=1))
+        other_api = [9102 if flag == 9101 else flag for flag in self.node_flags(1)]
+        self.assertIn("port 9001", self.call("windows", "peerkit-node", *other_api, status=1))
         self.assertRegex(self.call("windows", "peerkit-node", *self.node_flags(2), *state, status=1), r"process \d+")
 
     def test_a_node_runs_the_check_of_a_service(self):
