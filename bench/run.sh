@@ -203,6 +203,7 @@ run compare compare --dispatch "$results/dispatch.json"
 if [ "$mode" = full ]; then
     run failures compare --faults failures
     run flaky compare --faults flaky
+    run rapid compare --faults rapid
     run mass_start bench/compare/mass_start.py --node "$build/examples/peerkit-node" \
         --stress "$build/bench/bench_stress"
     run compile_cost bench/compile_cost.py --json "$results/compile_cost.json"

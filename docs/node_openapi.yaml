@@ -780,6 +780,9 @@ components:
         incarnation: { type: integer, format: int64 }
         endpoint: { type: string }
         revoked: { type: boolean }
+        impairment:
+          description: Why a live member is unreliable; absent if it is stable.
+          enum: [stalling, lossy, flapping]
         round_trip_us: { type: integer, format: int64 }
         heard_since_ms: { type: integer, format: int64 }
         path: { enum: [direct, relayed, none, untried] }

@@ -13,6 +13,7 @@ CLONE_NEWNET = 0x40000000
 RULES = """table ip faults {
     set isolated { type ipv4_addr; }
     chain input { type filter hook input priority 0; ip saddr @isolated drop; ip daddr @isolated drop; }
+    chain one_way { type filter hook input priority 1; }
 }"""
 
 
@@ -36,6 +37,11 @@ class Network:
 
     def reconnect(self, address: str) -> None:
         self._nft(f"delete element ip faults isolated {{ {address} }}")
+
+    def set_loss(self, field: str, address: str, percent: int) -> None:
+        """Drops that share of the packets whose `field` (saddr or daddr) is `address`. Replaces the previous call."""
+        self._nft(f"""flush chain ip faults one_way
+            add rule ip faults one_way ip {field} {address} numgen random mod 100 offset 1 <= {percent} drop""")
 
     def drop_randomly(self, percent: int) -> None:
         for protocol in ("udp", "tcp"):

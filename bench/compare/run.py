@@ -4,14 +4,14 @@
 """Builds what can be built of bench/compare/ and prints figures side by side.
 
 usage: bench/compare/run.py --live BENCH_LIVE [--dispatch MEASUREMENTS] [--build DIR] [--quick] [--only-build]
-       bench/compare/run.py --live BENCH_LIVE --faults failures|flaky [--build DIR] [--quick]
+       bench/compare/run.py --live BENCH_LIVE --faults failures|flaky|rapid [--build DIR] [--quick]
 
 BENCH_LIVE is peerkit's program. MEASUREMENTS is the output of bench_dispatch, with its time per message. Without Go or
 cargo, or without their modules, that side is left out and said so. Ratios are theirs divided by ours: above 1 peerkit is
 better. The measurements go to the file that PEERKIT_MEASURES names, as those of the other benchmarks: the ratios,
 and each library's own figures, such as compare.memberlist.join128.all_see_all_s.
 
---faults runs the scenarios of failures.py or flaky.py instead. They need root and nft, and are skipped otherwise. The
+--faults runs the scenarios of the module with that name instead. They need root and nft, or are skipped. The
 programs report a timeout as null, and no figure is derived from one.
 
 Each library has its own defaults for a local network. peerkit and memberlist encrypt every packet; peerkit also checks a
@@ -29,6 +29,7 @@ import sys
 
 import failures
 import flaky
+import rapid
 from samples import summarise
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -138,12 +139,12 @@ def main():
     options.add_argument("--live", required=True, type=pathlib.Path)
     options.add_argument("--dispatch", type=pathlib.Path)
     options.add_argument("--build", type=pathlib.Path, default=HERE.parent.parent / "build/compare")
-    options.add_argument("--faults", choices=("failures", "flaky"))
+    options.add_argument("--faults", choices=("failures", "flaky", "rapid"))
     options.add_argument("--quick", action="store_true")
     options.add_argument("--only-build", action="store_true")
     chosen = options.parse_args()
     chosen.build.mkdir(parents=True, exist_ok=True)
-    crates = {"failures": ["foca"], "flaky": [], None: ["foca", "chitchat"]}[chosen.faults]
+    crates = {"failures": ["foca"], "flaky": [], "rapid": [], None: ["foca", "chitchat"]}[chosen.faults]
     others = dict(programs(chosen.build.resolve(), crates))
     if chosen.only_build:
         return 0
@@ -151,6 +152,8 @@ def main():
         libraries = {"peerkit": chosen.live.resolve(), **others}
         if chosen.faults == "flaky":
             write_measurements(flaky.compare(libraries, flaky.QUICK if chosen.quick else flaky.FULL))
+        elif chosen.faults == "rapid":
+            write_measurements(rapid.compare(libraries, rapid.QUICK_S if chosen.quick else rapid.FULL_S))
         else:
             write_measurements(failures.compare(libraries, FAILURE_PHASE_S[not chosen.quick]))
         return 0

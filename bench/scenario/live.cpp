@@ -286,12 +286,18 @@ broadcast_figures broadcast(std::size_t nodes, std::size_t count) {
 // ---- Nodes for fault injection -------------------------------------------------------------------------------------
 
 /// Runs nodes and prints their membership events until stdin closes. bench/compare/cluster.py defines the format.
-void serve(std::size_t nodes, std::size_t first, std::size_t count) {
+/// With `only_stable`, an impaired member counts as dead.
+void serve(std::size_t nodes, std::size_t first, std::size_t count, bool only_stable) {
     std::vector<std::string> ids;
     cluster all;
-    all.watch([&ids](std::size_t observer, gossip::event const& e) {
-        bool const up = e.kind == gossip::event_kind::member_up;
-        if (!up && e.kind != gossip::event_kind::member_dead) return;
+    all.watch([&](std::size_t observer, gossip::event const& e) {
+        bool up = e.kind == gossip::event_kind::member_up;
+        if (only_stable && (up || e.kind == gossip::event_kind::member_updated)) {
+            auto const member = all.node_of(observer).find(e.subject);
+            up = member && member->impairment == gossip::impairment::none;
+        } else if (!up && e.kind != gossip::event_kind::member_dead) {
+            return;
+        }
         std::chrono::duration<double> const now = std::chrono::system_clock::now().time_since_epoch();
         std::printf("%.6f %s %s %s\n", now.count(), up ? "up" : "dead", ids[observer].c_str(),
                     e.subject.to_string().c_str());
@@ -366,11 +372,11 @@ int main(int argc, char** argv) {
         std::string list;
         for (auto const& latency : f.latency_ms) list += (list.empty() ? "" : ", ") + json_time(latency);
         std::printf("{\"latency_ms\": [%s], \"missed\": %zu}\n", list.c_str(), f.missed);
-    } else if (what == "serve" && argc == 5) {
-        serve(number(argv[2]), number(argv[3]), number(argv[4]));
+    } else if (what == "serve" && (argc == 5 || (argc == 6 && std::string_view{argv[5]} == "stable"))) {
+        serve(number(argv[2]), number(argv[3]), number(argv[4]), argc == 6);
     } else {
         std::fprintf(stderr, "usage: bench_live [join NODES LIMIT | detect NODES KILLS | idle NODES SECONDS | "
-                             "broadcast NODES COUNT | serve NODES FIRST COUNT]\n");
+                             "broadcast NODES COUNT | serve NODES FIRST COUNT [stable]]\n");
         return 2;
     }
 }

@@ -1,10 +1,11 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Simulated membership under stress: a bad node, overload, mass failure, churn, heavy updates, flapping and zones.
+// Simulated membership under stress: a bad node, overload, mass failure, churn, heavy updates, gray failures and zones.
 #include <support/choices.hpp>
 #include <support/measure.hpp>
 #include <support/scenarios.hpp>
 #include <support/sim/cpu.hpp>
 
+#include <peerkit/gossip/member_query.hpp>
 #include <peerkit/gossip/peer_selection.hpp>
 
 #include <algorithm>
@@ -26,7 +27,8 @@ using gossip::event_kind;
 constexpr char const* usage = R"(usage: bench_stress [--what NAME] [--nodes N] [--trials N] [--seed N] [--millicores N]
 
 Reports the worst of the trials for each key. Without options, it measures all keys sim.stress.*.
-NAME is one of cut_off, deaf, mass_start, update_storm, mass_failure, churn, updates, flapping and zones.
+NAME is one of cut_off, deaf, mass_start, update_storm, mass_failure, churn, updates, flapping, stalls, isolation,
+bridge, rapid and zones.
 --millicores sets the host's CPU for mass_start; the default is 2 per node.
 )";
 
@@ -86,6 +88,25 @@ struct cluster : sim::world<node::node_logic<Policies>> {
         };
         return seconds_until(all_know, 1min, 1ms);
     }
+    /// Stops a node for `stopped` in every `cycle`, starting at a random point of the first.
+    void keep_stalling(node_index i, duration stopped, duration cycle, bool is_first = true) {
+        this->after(is_first ? uniform(this->rng(), cycle) : cycle, [this, i, stopped, cycle] {
+            this->pause_for(i, stopped);
+            keep_stalling(i, stopped, cycle, false);
+        });
+    }
+
+    /// Switches a node off, and returns how long the first `observers` nodes took to report that.
+    double seconds_to_detect(node_index victim, node_index observers) {
+        this->power_off(victim);
+        node_index informed = 0;
+        auto const all_know = [&] {
+            while (informed < observers && !this->counts(informed, victim)) ++informed;
+            return informed == observers;
+        };
+        return seconds_until(all_know, 10min);
+    }
+
     /// Changes a random record every `interval`, for the given time.
     void keep_updating(duration interval, duration time = 24h) {
         if (time < interval) return;
@@ -245,6 +266,108 @@ figures flapping(setting const& s) {
     return result;
 }
 
+/// All nodes stall for half of the time, in several rhythms, in this cluster and in one of three. Then one fails.
+figures stalls(setting const& s) {
+    double slowest = 0;
+    for (auto const members : {node_index{3}, static_cast<node_index>(s.nodes)}) {
+        for (duration const cycle : {600ms, 1200ms, 3000ms, 5000ms, 10'000ms, 20'000ms}) {
+            default_cluster world{{}, s.seed};
+            world.form(members);
+            for (node_index i = 0; i < members; ++i) world.keep_stalling(i, cycle / 2, cycle);
+            world.run_for(2min);
+            slowest = std::max(slowest, world.seconds_to_detect(members - 1, members - 1));
+        }
+    }
+    return {{"detect_s", slowest}};
+}
+
+/// A healthy node fails: in a fresh cluster, beside three members that run for 0.3 s in every 3 s, and half an hour
+/// after two members were cut off for 12 s.
+figures isolation(setting const& s) {
+    auto const members = static_cast<node_index>(s.nodes);
+    figures result;
+    for (std::string const history : {"fresh", "stalling", "split"}) {
+        default_cluster world{{}, s.seed};
+        world.form(members);
+        if (history == "stalling") {
+            for (node_index i = members - 3; i < members; ++i) world.keep_stalling(i, 2700ms, 3s);
+            world.run_for(1min);
+        } else if (history == "split") {
+            world.net().partition({{members - 2, members - 1}});
+            world.run_for(12s);
+            world.net().heal();
+            world.run_for(30min);
+        }
+        result[history + "_s"] = world.seconds_to_detect(members - 4, members - 4);
+    }
+    return result;
+}
+
+/// A third of the nodes reach only each other and the seed. Measures the others, during the sixth minute.
+figures bridge(setting const& s) {
+    auto const members = static_cast<node_index>(s.nodes);
+    node_index const healthy = members - members / 3;
+    default_cluster world{{}, s.seed};
+    world.form(members);
+    auto const measure_minute = [&] {
+        std::pair<double, double> bytes_and_refutations;
+        for (double const sign : {-1.0, 1.0}) {
+            if (sign > 0) world.run_for(1min);
+            for (node_index i = 0; i < healthy; ++i) {
+                auto const& sent = world.statistics(i);
+                bytes_and_refutations.first +=
+                    sign * static_cast<double>(sent.datagram_bytes_sent + sent.frame_bytes_sent);
+                bytes_and_refutations.second += sign * static_cast<double>(world.node(i).counters().refutations);
+            }
+        }
+        return bytes_and_refutations;
+    };
+    double const idle_bytes = measure_minute().first;
+    for (node_index inside = healthy; inside < members; ++inside) {
+        for (node_index outside = 1; outside < healthy; ++outside) {
+            world.net().cut(inside, outside);
+            world.net().cut(outside, inside);
+        }
+    }
+    world.run_for(5min);
+    auto const [bytes, refutations] = measure_minute();
+    return {{"refutations", refutations}, {"traffic", bytes / idle_bytes}};
+}
+
+/// The experiments of Rapid (Suresh et al., USENIX ATC 2018). For ten minutes, 1% of the nodes receive nothing for 20 s
+/// in every 40 s, or lose 80% of their inbound or outbound packets. Node 0 asks for stable members every second.
+figures rapid(setting const& s) {
+    auto const members = static_cast<node_index>(s.nodes);
+    node_index const healthy = members - std::max<node_index>(1, members / 100);
+    gossip::member_query const stable{.stable = true};
+    figures result;
+    for (std::string const fault : {"flip_flop", "ingress", "egress"}) {
+        default_cluster world{{}, s.seed};
+        world.form(members);
+        std::vector<bool> was_listed(members, true);
+        double changes = 0, last_listed = 0, healthy_missing = 0;
+        for (int second = 0; second < 600; ++second) {
+            for (node_index i = healthy; i < members; ++i) {
+                if (fault == "flip_flop") world.net().set_ingress_loss(i, second / 20 % 2 == 0 ? sim::percent(100) : 0);
+                if (fault == "ingress") world.net().set_ingress_loss(i, sim::percent(80));
+                if (fault == "egress") world.net().set_egress_loss(i, sim::percent(80));
+            }
+            world.run_for(1s);
+            for (node_index i = 0; i < members; ++i) {
+                bool const is_listed = stable.matches(*world.node(0).find(world.id_of(i)));
+                if (i < healthy) healthy_missing += is_listed ? 0 : 1;
+                if (i >= healthy && is_listed) last_listed = second + 1;
+                if (i >= healthy && is_listed != was_listed[i]) ++changes;
+                was_listed[i] = is_listed;
+            }
+        }
+        result[fault + ".changes"] = changes / (members - healthy);
+        result[fault + ".last_listed_s"] = last_listed;
+        result[fault + ".healthy_missing"] = healthy_missing;
+    }
+    return result;
+}
+
 /// Returns the cross-zone bytes and the mean time for an update to reach everybody, with three zones 1 ms apart.
 template <typename Policies>
 std::pair<double, double> zone_costs(setting const& s, duration update_interval) {
@@ -309,6 +432,10 @@ int main(int count, char** words) {
         {"churn", 50, churn},
         {"updates", 1000, heavy_updates},
         {"flapping", 50, flapping},
+        {"stalls", 16, stalls},
+        {"isolation", 8, isolation},
+        {"bridge", 16, bridge},
+        {"rapid", 200, rapid},
         {"zones", 90, zones},
     };
     std::uint64_t const trials = chosen.count("trials", measure::quick() ? 1 : 20);

@@ -126,6 +126,8 @@ public:
     [[nodiscard]] clock::time_point begun() const noexcept { return begun_; }
     [[nodiscard]] std::size_t size() const noexcept { return seats_.size(); }
     [[nodiscard]] node_id const& id_of(std::size_t i) const noexcept { return seats_[i].id; }
+    /// Only for use on that node's thread.
+    [[nodiscard]] net::node const& node_of(std::size_t i) const noexcept { return *seats_[i].node; }
     [[nodiscard]] std::uint16_t port_of(std::size_t i) const noexcept { return seats_[i].port; }
 
     /// Seconds from the start until 99 of 100 pairs of nodes knew each other; none if they do not yet.

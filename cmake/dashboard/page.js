@@ -57,6 +57,9 @@ const soon = draw => {
 
 // ---- State ----
 const states = ['alive', 'suspect', 'dead', 'left'];
+const impairments = {
+  stalling: 'keeps stalling', lossy: 'loses most of its packets', flapping: 'keeps becoming unreachable',
+};
 let node = null; // the last answer of `health`
 let members = new Map(); // by id, in the order of their names
 let order = [], samples = [], chosen = '';
@@ -296,7 +299,9 @@ function assess() {
   else if (alone && dead.length > 1) {
     clauses.push([node.name + ' has reached no other member', ' for ' + timeAlone()]);
     details.push(`It has declared ${listed(dead.map(name))} dead. Check the network of ${node.name} first.`);
-  } else if (failed && !dead.length) clauses.push([node.name + ' has been unable to join', ' for ' + timeAlone()]);
+  } else if (failed && !dead.length) {
+    clauses.push([node.name + ' has been unable to join', ' for ' + timeAlone()]);
+  }
   if (dead.length && !(alone && dead.length > 1)) {
     clauses.push(clause(dead, name, 'more members', 'dead'));
     const label = deadLabel(dead);
@@ -307,6 +312,11 @@ function assess() {
   if (failing.length) clauses.push([`Calls to ${listed(failing)} may fail`]);
   const severe = clauses.length > 0;
   if (suspect.length && clauses.length < 2) clauses.push(clause(suspect, name, 'more members', 'suspect'));
+  const impaired = alive.filter(m => m.impairment);
+  if (impaired.length && clauses.length < 2) {
+    clauses.push(clause(impaired.map(m => ({ name: m.name })), name, 'more members', 'impaired'));
+  }
+  details.push(...impaired.slice(0, 3).map(m => `${m.name} ${impairments[m.impairment]}.`));
   if (warning.length && !severe) clauses.push(clause(warning, place, 'more services', 'in a warning state'));
   if (maintained.length && !clauses.length) clauses.push(clause(maintained, place, 'more services', 'in maintenance'));
   const gone = [...groupBy(services, name)].filter(([, all]) => !all.some(s => s.usable)).map(([key]) => key);
@@ -381,17 +391,19 @@ let sort = { by: 'state', down: false }, only = '', onlyService = '';
 const relayName = id => [...members.values()].find(m => m.id.startsWith(id))?.name ?? id;
 const detour = m => (m.state === 'alive' || m.state === 'suspect') &&
   (m.relay ? 'through ' + relayName(m.relay) : m.path === 'none' && 'no path');
-const stateWord = m => (link.lost && m.state !== 'left' ? 'was ' : '') + m.state;
+const impairmentOf = m => m.state === 'alive' && m.impairment;
+const stateWord = m => (link.lost && m.state !== 'left' ? 'was ' : '') + (impairmentOf(m) || m.state);
+const stateClass = m => 'state ' + (impairmentOf(m) ? 'suspect' : m.state);
 const healthWord = s => (s.health === 'unknown' ? 'no check' : s.health);
 const serviceName = s => s.name + (s.port ? ':' + s.port : '');
 const labelsOf = m => Object.entries(m.labels).map(label => label.join('='));
 const searched = m =>
-  [m.name, m.id, m.endpoint, m.state, m.version, ...labelsOf(m), ...m.roles,
+  [m.name, m.id, m.endpoint, m.state, m.impairment, m.version, ...labelsOf(m), ...m.roles,
     ...m.services.map(s => serviceName(s) + ' ' + healthWord(s))].join(' ').toLowerCase();
 const has = (m, health) => m.services.some(s => s.health === health);
 const urgency = m =>
-  [m.state === 'dead', m.state === 'suspect', has(m, 'critical'), has(m, 'warning'), m.state === 'alive', true]
-    .indexOf(true);
+  [m.state === 'dead', m.state === 'suspect' || Boolean(impairmentOf(m)), has(m, 'critical'), has(m, 'warning'),
+    m.state === 'alive', true].indexOf(true);
 const sortKey = {
   name: m => m.name,
   state: urgency,
@@ -421,7 +433,7 @@ function rowOf(m) {
   write(name.firstChild, m.name);
   write(name.lastChild, m.self ? ' this node' : '');
   write(state.firstChild, stateWord(m));
-  state.firstChild.className = 'state ' + m.state;
+  state.firstChild.className = stateClass(m);
   write(since, age(m.since));
   fill(services, m.services.map(s => [serviceName(s), s.health, healthWord(s), s.reason]), serviceTags);
   write(version, m.version);
@@ -514,7 +526,7 @@ async function explain() {
   if (!m) return choose('');
   write($('who'), m.name);
   write($('who-state'), stateWord(m));
-  $('who-state').className = 'state ' + m.state;
+  $('who-state').className = stateClass(m);
   const at = order.length > 1 ? order.indexOf(m.id) : -1;
   const neighbour = step => at >= 0 && members.get(order.at((at + step) % order.length))?.name;
   const found = node.candidates.find(c => c.id === m.id || c.addresses.includes(m.endpoint));
@@ -895,7 +907,8 @@ function drawChart(chart, from, to, shown) {
   const { width, height } = chart.svg.getBoundingClientRect(), left = 64, right = width - 8, bottom = height - 20;
   if (!width) return;
   const series = chart.lines.map(line => samples.map((_, i) => line[2](i)));
-  const most = Math.max(1, ...series.flat().filter(Number.isFinite)), power = 10 ** Math.floor(Math.log10(most / 2));
+  const most = Math.max(1, ...series.flat().filter(Number.isFinite));
+  const power = 10 ** Math.floor(Math.log10(most / 2));
   const half = Math.ceil([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find(n => 2 * n * power >= most) * power);
   const x = time => left + ((right - left) * (time - from)) / (to - from);
   const y = value => bottom - ((bottom - 8) * value) / (2 * half);

@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the packet checker: what it accepts is read without surprise, and written again are the bytes that it knows.
 #include <peerkit/wire/detail/broadcast_timestamp.hpp>
+#include <peerkit/wire/detail/departures.hpp>
 #include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/detail/tally.hpp>
 
@@ -17,6 +18,18 @@ using wire::message_type;
 
 void require(bool holds) {
     if (!holds) __builtin_trap();
+}
+
+void write_again(wire::detail::departures_view const& read, wire::packet_writer& out) {
+    using wire::detail::departures_view;
+    if (read.type() == departures_view::kind::sums) {
+        departures_view::range_sums sums{};
+        for (unsigned part = 0; part < sums.size(); ++part) sums[part] = read.sum(part);
+        return require(departures_view::write(out, read.range(), sums));
+    }
+    std::vector<wire::detail::departed_member> members;
+    for (std::size_t i = 0; i < read.size(); ++i) members.push_back(read[i]);
+    require(departures_view::write(out, read.type(), read.range(), members));
 }
 
 void write_again(message const& m, wire::packet_writer& out) {
@@ -53,6 +66,9 @@ void write_again(message const& m, wire::packet_writer& out) {
         }));
     case message_type::observed: return require(out.observed(m.where()));
     case message_type::timestamp: return wire::detail::broadcast_timestamp::parse(m.record).value().write(out);
+    case message_type::departures:
+        if (auto const read = wire::detail::departures_view::parse(m.record)) return write_again(*read, out);
+        return require(out.copy(m.type, m.record));
     case message_type::tally:
         if (auto const read = wire::detail::tally::parse(m.record)) return read->write(out);
         [[fallthrough]];

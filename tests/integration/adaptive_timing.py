@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A daemon reports its load factor, and `--max-load-factor` and `--max-flap-penalty` limit how its timing adapts.
+# A daemon reports overload and impaired members; `--max-load-factor` and `--max-flap-penalty` limit its adaptation.
 """Needs PEERKIT_EXAMPLES_DIR with peerkit-node."""
 
+import re
 import signal
 import time
 import urllib.request
@@ -11,9 +12,13 @@ from harness.node_case import NodeCase
 from replaced_nodes import PATIENCE, Node, main
 
 
-def metric(node: Node, name: str) -> int:
+def metrics(node: Node) -> str:
     with urllib.request.urlopen(f"http://127.0.0.1:{node.api}/metrics", timeout=PATIENCE) as response:
-        return int(response.read().decode().partition(f"\npeerkit_node_{name} ")[2].split()[0])
+        return str(response.read().decode())
+
+
+def metric(node: Node, name: str) -> int:
+    return int(metrics(node).partition(f"\npeerkit_node_{name} ")[2].split()[0])
 
 
 def stall(node: Node, seconds: float) -> None:
@@ -47,6 +52,19 @@ class AdaptiveTiming(NodeCase):
         self.until(reports_overload, "the node reports its overload")
         self.until(lambda: metric(node, "load_factor") == 1 and "overloaded" not in self.status(), "it has recovered")
 
+    def test_a_healthy_node_names_a_stalling_member_and_keeps_its_own_timing(self) -> None:
+        self.start_cluster(3)
+
+        def names_the_member() -> bool:
+            stall(self.nodes[2], 0.8)
+            time.sleep(0.5)
+            return re.search(r"n2 at \S+ keeps stalling", self.status()) is not None
+
+        self.until(names_the_member, "status names the stalling member")
+        self.assertRegex(metrics(self.nodes[0]), r'member_impaired\{member="n2",id="\w+",reason="stalling"\} 1')
+        self.assertIn('"impairment":"stalling"', self.call("members", "--format", "json").stdout.replace(" ", ""))
+        self.assertEqual(metric(self.nodes[0], "load_factor"), 1)
+
     def test_the_timing_of_release_0_3_never_stretches(self) -> None:
         self.start_cluster(2, "--max-flap-penalty", "0", "--max-load-factor", "1")
         node = self.nodes[0]
@@ -61,7 +79,8 @@ class AdaptiveTiming(NodeCase):
         for _ in range(5):
             stall(flapping, 3)
             self.meet()
-        flapping.kill()
+        flapping.process.send_signal(signal.SIGSTOP)  # a closed port would cancel the penalty
+        self.addCleanup(flapping.process.send_signal, signal.SIGCONT)
         time.sleep(10)  # the local profile allows a penalty of 6 s
         self.assertNotIn("n2", self.call("members", "--state", "dead").stdout)
 

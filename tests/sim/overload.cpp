@@ -49,7 +49,7 @@ TEST_CASE("one starved node stretches its own timers and nobody else's") {
         world.run_for(3100ms);
         of_others = std::max(of_others, highest_load_factor(world, 1));
     }
-    CHECK(world.node(0).engine().load_factor() == 16);
+    CHECK(world.node(0).engine().load_factor() > 1);
     CHECK(of_others == 1);
     world.run_for(1min);
     CHECK(highest_load_factor(world) == 1);

@@ -59,7 +59,7 @@ TEST_CASE("a pruned member disappears from every node, and rejoins when it resta
     PEERKIT_CHECK_WORLD(world);
 }
 
-TEST_CASE("a node that missed the pruning does not bring the tombstone back") {
+TEST_CASE("a node that missed the pruning catches up, and does not bring the tombstone back") {
     pruning_cluster world;
     constexpr node_index absent = 7;
     world.crash(pruning_cluster::subject);
@@ -70,11 +70,10 @@ TEST_CASE("a node that missed the pruning does not bring the tombstone back") {
     world.run_for(1min);
     REQUIRE(world.listings() == 1);
     world.net().heal();
+    CHECK(world.run_until([&] { return world.listings() != 1; }, 2min));
+    CHECK(world.listings() == 0);
     world.run_for(4min);
-    REQUIRE(world.sees(0, absent, member_state::alive));
-    CHECK(world.listings() == 1);
-    world.prune_at(absent);
-    CHECK(world.is_gone_within(15s));
+    CHECK(world.listings() == 0);
 }
 
 TEST_CASE("pruning cannot evict a running member") {

@@ -42,6 +42,8 @@ enum class contact_error : std::uint16_t {
     double_address,        ///< Two machines have this address.
     no_relay,              ///< A live member is behind NAT or a firewall, has no relay, and cannot be reached.
     older_release,         ///< The other node runs a release before 0.4, which cannot share a cluster with this one.
+    table_full,            ///< The other node's member table has no room for this node.
+    no_direct_path,        ///< A live member answers only through other members.
 };
 
 } // namespace gossip
@@ -73,6 +75,9 @@ struct domain_of<gossip::contact_error> {
         {no_relay, "is behind NAT or a firewall and has no relay, so this node cannot reach it"},
         {older_release, "runs a release before 0.4: upgrade every node to 0.4 before any to this release; "
                         "see upgrade step \"Older nodes\""},
+        {table_full, "has no room for another member: raise max_members (--expect-members) on every node"},
+        {no_direct_path, "answers only through other members, so requests to it fail; check the routes and firewalls "
+                         "between this node and that member"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("contact");
     static constexpr error_domain const& get() noexcept { return domain; }

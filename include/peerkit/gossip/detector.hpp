@@ -89,8 +89,8 @@ struct failed_probe {
     unsigned nacks = 0;   ///< helpers that reported that they got no answer either
 };
 
-/// The outages from which a member has recovered without restarting, as far as this node has seen them. An outage
-/// counts if it led to a suspicion, and the member was not dead for longer than `tunables::max_flap_penalty`.
+/// The outages from which a member has recovered without restarting, as its record announces them. An outage counts if
+/// it led to a suspicion and the member noticed it too. The history ends when the penalty has worn off.
 struct flap_history {
     unsigned outages = 0;
     duration last_outage{};    ///< estimated length of the latest one

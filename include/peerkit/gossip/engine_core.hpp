@@ -386,8 +386,17 @@ public:
             if (auto const since = paths_.cut_off_since(*this, at)) f(view(at, row), *since);
         });
     }
-    /// Returns when this node last found such a member.
-    [[nodiscard]] time_point last_cut_off() const noexcept { return paths_.last_cut_off(); }
+    /// Returns the addresses of the members whose latest probes succeeded only through helpers.
+    [[nodiscard]] contact_notes const& broken_links() const noexcept { return prober_.broken_links(); }
+    /// Returns when `tunables::max_members` left no room for a live member.
+    [[nodiscard]] detail::limit_log const& table_overflows() const noexcept { return table_overflows_; }
+    /// Returns when `tunables::max_entry_bytes` left no room for a live member's entry.
+    [[nodiscard]] detail::limit_log const& entry_overflows() const noexcept { return entries_.overflows(); }
+    /// Returns when one of these problems, or one of `other_networks`, last became due for logging.
+    [[nodiscard]] time_point last_problem() const noexcept {
+        return std::max({paths_.last_cut_off(), broken_links().last_report(), table_overflows_.reported,
+                         entry_overflows().reported, other_networks_.last_report()});
+    }
     /// Returns whether a live member that announces this address has a relay. That can be this node.
     [[nodiscard]] PEERKIT_DECL bool has_relay_at(ip_endpoint const& where) const noexcept;
     /// Returns the live members in the order of the ring: each one probes the next, and the last one the first. Empty
@@ -556,7 +565,6 @@ private:
 
     // detail/engine_access.ipp
     PEERKIT_DECL void sweep_pruned(slot at);
-    [[nodiscard]] PEERKIT_DECL bool stays_pruned(wire::record_view const& record, short_id sender) const noexcept;
     PEERKIT_DECL void apply_access(bool recheck_records);
     PEERKIT_DECL void drop_refused(bool recheck_records);
     /// Runs the announcement handler on a verified record. `at` is the node's row, if it has one.
@@ -621,9 +629,8 @@ private:
     shared_bucket record_requests_{100, 100};
     token_bucket icmp_errors_{50, 50}; ///< limits the calls of `on_unreachable` that search the table
     contact_notes other_networks_;
-    membership::forgotten forgotten_;
-    membership::forgotten pruned_;         ///< those of `forgotten_` that must not even return as tombstones
-    membership::forgotten older_releases_; ///< the sessions that `refuse_older_release` has refused
+    membership::forgotten older_releases_{1024}; ///< the sessions that `refuse_older_release` has refused
+    detail::limit_log table_overflows_;
     detail::address_conflicts address_conflicts_;
     bool is_watching_addresses_ = false; ///< `address_conflicts_` needs to see each packet's source
     std::uint64_t removals_ = 0;

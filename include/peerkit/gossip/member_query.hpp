@@ -36,7 +36,7 @@ template <typename Value>
 struct refuse_field {
     static_assert(std::is_same_v<Value, no_such_field>,
                   "peerkit: a member_query has no such field; it has, in this order: name, role, "
-                  "capability, service, passing, labels, others, departed, unsuspected, entry, where");
+                  "capability, service, passing, labels, others, departed, unsuspected, stable, entry, where");
     using type = void;
 };
 
@@ -95,6 +95,7 @@ struct member_query {
     bool others = false;      ///< leave out this node
     bool departed = false;    ///< include members that died or left and are still remembered
     bool unsuspected = false; ///< leave out suspected members
+    bool stable = false;      ///< leave out members that stall, flap or lose most packets; see `impairment`
     std::string entry{};      ///< `KEY`: the member has an entry with this key; `KEY=VALUE`: and with this value
     member_predicate where{}; ///< called for the members that fit all other fields
 
@@ -140,6 +141,7 @@ struct query_argument {
     bool others = false;
     bool departed = false;
     bool unsuspected = false;
+    bool stable = false;
     std::string_view entry{};
     detail::source_of<member_predicate> where{};
     /// @}

@@ -8,10 +8,12 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/impairment.hpp>
 #include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/members/contact_log.hpp>
 #include <peerkit/gossip/members/entry_store.hpp>
+#include <peerkit/gossip/members/health_block.hpp>
 #include <peerkit/gossip/members/return_paths.hpp>
 #include <peerkit/gossip/members/round_trip.hpp>
 #include <peerkit/wire/record.hpp>
@@ -60,6 +62,10 @@ public:
     [[nodiscard]] bool is_self() const noexcept { return is_self_; }
     /// Returns true if the member is alive or suspected.
     [[nodiscard]] bool reachable() const noexcept { return row_->state <= membership::member_state::suspect; }
+    /// Returns why a live member is unreliable, if it says so.
+    [[nodiscard]] gossip::impairment impairment() const noexcept {
+        return reachable() ? detail::impairment_of(record()) : gossip::impairment::none;
+    }
     /// Returns the address at which this node contacts the member. It is one that the member announces, unless it
     /// answers only where its packets come from.
     [[nodiscard]] ip_endpoint endpoint() const noexcept {

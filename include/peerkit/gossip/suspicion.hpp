@@ -163,6 +163,8 @@ public:
     PEERKIT_DECL void defer(member_table const& table, slot subject, time_point until) noexcept;
     /// Shortens a suspicion to the time that it would have with all accusers.
     PEERKIT_DECL void hurry(member_table const& table, slot subject) noexcept;
+    /// Lowers the timeouts of a running suspicion to at most `bounds`.
+    PEERKIT_DECL void shorten(member_table const& table, slot subject, suspicion_time const& bounds) noexcept;
     /// Ends the suspicion of a member, if there is one.
     PEERKIT_DECL void stop(member_table& table, slot subject) noexcept;
     /// Returns a member whose next probe or decision is due, or `no_slot`.

@@ -246,7 +246,8 @@ private:
                     if (!is_usable(*source, m, s)) s.health = service_health::critical;
                 }
                 auto const round_trip = m.is_self ? std::optional{duration::zero()} : m.round_trip;
-                all.push_back({m.id, m.state, m.endpoint.address, round_trip, std::move(m.about)});
+                all.push_back({m.id, m.state, m.endpoint.address, round_trip, std::move(m.about),
+                               m.impairment != gossip::impairment::none});
             }
             bool const complete = source && (all.size() > 1 || now - began > std::chrono::seconds{10});
             zone.set_members(std::move(all), complete);

@@ -116,7 +116,8 @@ public:
     using moved_handler = plain_function<moved_keys const&>;
 
     /// Shards all keys across the members that match a query. Its `where` predicate, if any, must depend only on
-    /// members' announcements and entries, so that all members agree.
+    /// members' announcements and entries, so that all members agree. With `stable`, impaired members own keys only
+    /// while no stable one can.
     explicit key_owners(node_base& of, gossip::member_query among = {}) : key_owners{of, std::move(among), {}} {}
     /// As above, with weights and zones. If those are absent or all equal, the owners are the same as above.
     key_owners(node_base& of, gossip::member_query among, owner_options by)
@@ -313,11 +314,19 @@ private:
             }
             // A node that is not running raises no events, so the cache cannot be trusted to stay fresh.
             if (!std::exchange(is_stale_, !node->running())) return;
-            query_.departed = false;
-            query_.unsuspected = false;
-            ids_ = node->ids(query_);
-            query_.unsuspected = true;
-            auto unsuspected = node->ids(query_);
+            rank(query_);
+            if (!query_.stable || placement_.size() != 0) return;
+            gossip::member_query all = query_;
+            all.stable = false;
+            rank(std::move(all));
+        }
+
+        void rank(gossip::member_query query) {
+            query.departed = false;
+            query.unsuspected = false;
+            ids_ = node->ids(query);
+            query.unsuspected = true;
+            auto unsuspected = node->ids(query);
             std::ranges::sort(ids_);
             std::ranges::sort(unsuspected);
             ranked_ = placement_ = {};

@@ -13,6 +13,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/gossip/access_lists.hpp>
+#include <peerkit/gossip/impairment.hpp>
 #include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/name_policy.hpp>
 #include <peerkit/gossip/path.hpp>
@@ -146,6 +147,7 @@ struct member_info {
     std::optional<duration> round_trip;  ///< of this node's pings, smoothed; none before the first answer
     std::optional<duration> heard_since; ///< time since the last packet from it, to two seconds; none: no packet yet
     gossip::member_path path{};          ///< how this node reaches it: directly, through a relay, or not at all
+    gossip::impairment impairment{};     ///< why a live member is unreliable, if it says so
 };
 
 /// The state of a node's store.

@@ -162,6 +162,7 @@ private:
 
     /// Returns the members at an address, for a PTR query.
     [[nodiscard]] PEERKIT_DECL instance_list members_at(ip_address const& address, dns_client const& client) const;
+    /// Keeps the stable instances, or else the impaired ones, or else the suspected ones.
     PEERKIT_DECL static void keep_healthiest(instance_list& instances);
     PEERKIT_DECL void order_instances(std::span<detail::dns_instance> instances);
     /// Returns `NAME.node.DOMAIN`, using the short id if the member's name is ambiguous or not a valid host name.

@@ -77,6 +77,7 @@ namespace sim {
     case wire::message_type::timestamp: return "timestamp";
     case wire::message_type::seen: return "seen";
     case wire::message_type::fragment: return "fragment";
+    case wire::message_type::departures: return "departures";
     }
     return "unknown";
 }

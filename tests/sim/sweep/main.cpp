@@ -3,6 +3,7 @@
 #include "../checked_run.hpp"
 #include "../maps/run.hpp"
 #include "../random_entries.hpp"
+#include "../random_membership.hpp"
 #include "../random_sharing.hpp"
 #include "../random_topics.hpp"
 #include "../random_traffic.hpp"
@@ -31,7 +32,7 @@ using namespace sweep;
 char const usage[] =
     "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--routers] [--shrink] [--trace]\n"
     "                     [--faults | --hosts | --stress | --traffic | --entries | --sharing |\n"
-    "                      --topics | --replicated | --partitioned | --data]\n"
+    "                      --topics | --replicated | --partitioned | --data | --guarantees]\n"
     "                     [--operations single|sequential|overlapping] [--expect FILE] [--identities N]\n"
     "\n"
     "Every seed is a world of its own: random size, faults and weather, then fair weather in which all is to be well.\n"
@@ -52,6 +53,8 @@ char const usage[] =
     "  --replicated  the same with a replicated map\n"
     "  --partitioned the same with a partitioned map\n"
     "  --data        these three in turn\n"
+    "  --guarantees  stalls, splits, partial partitions, churn and prunes on at most 24 nodes by default; checks the\n"
+    "                four membership guarantees\n"
     "  --operations  runs a map through rollouts, scaling, backups and faults on at most 6 nodes by default:\n"
     "                a single one, several with recovery in between, or several that overlap\n"
     "  --expect FILE the seeds that it lists must fail as listed; see tests/sim/maps/expected_failures.txt\n"
@@ -79,6 +82,7 @@ constexpr mode modes[]{
     {.flag = "--replicated", .map = maps::map_kind::replicated},
     {.flag = "--partitioned", .map = maps::map_kind::partitioned},
     {"--data"},
+    {"--guarantees"},
 };
 
 mode const& data_mode(std::uint64_t seed) {
@@ -158,6 +162,7 @@ bool read(int count, char** words, options& o) {
             return false;
         }
     }
+    if (o.kind.flag == "--guarantees" && o.routers) return false;
     if (o.kind.stress && (o.routers || (o.nodes != 0 && o.nodes < stress_nodes_least))) return false;
     return o.operations == nullptr || (o.kind.map && !o.routers);
 }
@@ -182,6 +187,11 @@ trial run_nodes(mode const& kind, options const& o, sim::plan_bounds const& boun
         return small.code() + "\n// " + run_plan(small).what;
     };
     return {verdict, verdict.fine() ? "" : "violation", plan.code(), minimise};
+}
+
+trial run_guarantees(std::uint64_t seed, std::uint32_t max_nodes) {
+    sim::verdict const verdict = membership_run{seed, max_nodes}.run();
+    return {verdict, verdict.fine() ? "" : "violation", verdict.report, [] { return "(these plans do not shrink)"; }};
 }
 
 std::string names_of(maps::findings const& anomalies) {
@@ -245,7 +255,8 @@ int main(int count, char** words) {
         return 2;
     }
     bool const has_history = o.kind.run_with_history != nullptr || o.kind.map || o.kind.flag == "--data";
-    if (o.nodes == 0) o.nodes = o.operations ? 6 : has_history ? 8 : 40;
+    bool const checks_guarantees = o.kind.flag == "--guarantees";
+    if (o.nodes == 0) o.nodes = o.operations ? 6 : has_history ? 8 : checks_guarantees ? 24 : 40;
     sim::plan_bounds const bounds{.nodes_least = o.kind.stress ? stress_nodes_least : sim::plan_bounds{}.nodes_least,
                                   .nodes_most = o.nodes,
                                   .faults_most = o.kind.stress ? 3min : sim::plan_bounds{}.faults_most,
@@ -259,7 +270,8 @@ int main(int count, char** words) {
     std::uint64_t seconds = 0, failed = 0, lived = 0;
     for (std::uint64_t seed = o.first; seed <= o.last && seconds / 3600 < o.hours; ++seed) {
         mode const& kind = o.kind.flag == "--data" ? data_mode(seed) : o.kind;
-        trial const tried = !kind.map ? run_nodes(kind, o, bounds, seed)
+        trial const tried = checks_guarantees ? run_guarantees(seed, o.nodes)
+                            : !kind.map       ? run_nodes(kind, o, bounds, seed)
                             : o.operations
                                 ? run_map(*kind.map, maps::draw_operations(seed, o.operations->mode, o.nodes))
                                 : run_map(*kind.map, plan_for_traffic(seed, o.nodes, o.routers));
@@ -276,7 +288,7 @@ int main(int count, char** words) {
     std::printf("%ju seeds from %ju, %.0f node-hours, %ju failed, %.1f s (%.1f node-hours per second)\n",
                 std::uintmax_t{lived}, std::uintmax_t{o.first}, hours, std::uintmax_t{failed}, took.count(),
                 hours / took.count());
-    if (o.operations != nullptr) return failed == 0 ? 0 : 1;
+    if (o.operations != nullptr || checks_guarantees) return failed == 0 ? 0 : 1;
     // P45: a fault that never strikes proves nothing. Only of many worlds can it be asked.
     for (std::size_t kind = 0; kind < struck.size(); ++kind) {
         std::string_view const name = sim::to_string(static_cast<sim::incident_kind>(kind));

@@ -148,12 +148,11 @@ TEST_CASE("the function of a query decides about members that fit its other fiel
 }
 
 TEST_CASE("a query that is passed to an awaited function keeps all its fields") {
-    member_query const all{
-        "n", "r", "c", "s", true, label_filter::parse("zone=b").value(), true, true, true, "e", [](member_view const&) {
-            return false;
-        }};
+    member_query const all{"n",  "r",  "c",  "s",  true, label_filter::parse("zone=b").value(),
+                           true, true, true, true, "e",  [](member_view const&) {
+            return false; }};
     member_query const copy = static_cast<gossip::query_argument>(all).copy();
     CHECK(copy.name + copy.role + copy.capability + copy.service + copy.entry == "nrcse");
-    CHECK((copy.passing && copy.others && copy.departed && copy.unsuspected && copy.where));
+    CHECK((copy.passing && copy.others && copy.departed && copy.unsuspected && copy.stable && copy.where));
     CHECK_FALSE(one_member{}.fits({.labels = copy.labels}));
 }

@@ -132,6 +132,15 @@ TEST_CASE("suspected members are returned only if no member is alive") {
     CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.1"});
 }
 
+TEST_CASE("impaired members are returned only if no member is stable, but rather than suspected ones") {
+    auto members = web_servers(3);
+    members[0].state = member_state::suspect;
+    members[1].is_impaired = true;
+    CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.3"});
+    members[2].state = member_state::dead;
+    CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.2"});
+}
+
 TEST_CASE("a member resolves by name or short id in any case, and the question is echoed unchanged") {
     zone_with zone{{web_server("Db1.example.org", 1), web_server("db2", 2)}, {.domain = "Lab.Internal."}};
     reply const response = zone.ask({"dB1.EXAMPLE.org.Node.lab.internaL"});

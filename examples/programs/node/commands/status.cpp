@@ -72,6 +72,20 @@ std::vector<std::string> dead_members(element const& health) {
     return lines;
 }
 
+std::vector<std::string> impaired_members(element const& health) {
+    std::vector<std::string> lines;
+    for (element const& m : list_in(health, "members")) {
+        std::string const reason = text_of(m, "impairment");
+        if (reason.empty()) continue;
+        char const* const problem =
+            reason == "stalling" ? "keeps stalling; check its host for CPU starvation or swapping"
+            : reason == "lossy"  ? "loses most of its packets; check its network link and firewall"
+                                 : "keeps becoming unreachable; check its network link";
+        lines.push_back(text_of(m, "name") + " at " + text_of(m, "endpoint") + " " + problem);
+    }
+    return lines;
+}
+
 /// Those of live members.
 std::vector<std::string> failing_services(api_target const& api) {
     std::vector<std::string> lines;
@@ -124,6 +138,7 @@ void print_words(api_target const& api, node_answer const& health, readiness con
                            "saturated network");
     }
     add_some(dead_members(root), "members --state dead", problems);
+    add_some(impaired_members(root), "members --format json", problems);
     add_some(failing_services(api), "services", problems);
     std::vector<std::string> const findings = texts_in(root, "alone");
     if (!problems.empty() || findings.empty()) put_line(problems.empty() ? "No problems." : "Problems:");

@@ -4,6 +4,7 @@
 #define PEERKIT_GOSSIP_CONNECTIONS_ENGINE_FIRST_CONTACT_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
+#include <peerkit/gossip/members/eviction.hpp>
 #include <peerkit/gossip/members/tombstones.hpp>
 
 #include <algorithm>
@@ -157,6 +158,12 @@ PEERKIT_DECL void engine_core::on_hello(hello_packet const& message, wire::envel
         bool const must_screen = traits_.screens_records && is_compatible && table_.find_same(*record) == no_slot;
         cost = must_derive || must_screen ? contact_budget::agreement : contact_budget::answer;
         if (!try_spend_unproven(cost, head, from)) return;
+        // As above, a response would look like admission.
+        if (previous == no_slot && table_.size() >= table_.max_size() &&
+            membership::eviction{table_, self_, rng()}.victim_for(*record) == no_slot) {
+            table_overflows_.add(now());
+            return refuse(gossip_error::table_full);
+        }
         if (!must_derive || !policies_->agree(network(), {record->id(), record->run_key()}, derived) ||
             !verify_hello(derived, message.proof, head, frame)) {
             detail::wipe(derived);

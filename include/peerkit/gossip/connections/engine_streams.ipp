@@ -98,7 +98,7 @@ PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_
     if (!peer.is_supported) return refuse_older_release(s, peer);
     depend_on_key(s.session.key_id());
     short_id const key = peer.id.short_id();
-    if (older_releases_.covers(key, peer.session)) older_releases_.add(key, 0); // it has been upgraded
+    if (older_releases_.find(key, peer.session) != nullptr) older_releases_.erase(key); // it has been upgraded
     slot const at = table_.find(key);
     s.identity = peer.id;
     s.partner_session = peer.session;
@@ -142,7 +142,7 @@ PEERKIT_DECL void engine_core::refuse_older_release(stream_state const& s, detai
     // Sessions are numbered by the clock in microseconds and each record adds 1, so this covers the records of this
     // session but not of one that starts a second later. A node without a clock is readmitted by its next handshake.
     constexpr std::uint64_t records_per_session = 1'000'000;
-    older_releases_.add(peer.id.short_id(), peer.session + records_per_session);
+    older_releases_.add({peer.id.short_id(), peer.session + records_per_session, now()});
     slot const at = slot_of(peer.id);
     ip_endpoint where = s.where;
     if (s.use == purpose::serve || detail::is_relayed(where))

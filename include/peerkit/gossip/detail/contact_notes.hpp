@@ -94,6 +94,25 @@ private:
     time_point next_report_{};
 };
 
+namespace detail {
+
+/// When a limit of this node was reached, remembered and logged like one of the `contact_notes`.
+struct limit_log {
+    std::uint32_t times = 0;
+    time_point last{};
+    time_point reported{}; ///< when it last became due for logging
+
+    void add(time_point now) noexcept {
+        if (!is_recent(now)) times = 0;
+        if (times++ == 0 || now - reported >= contact_notes::repeat) reported = now;
+        last = now;
+    }
+    [[nodiscard]] bool is_recent(time_point now) const noexcept {
+        return times != 0 && now - last < contact_notes::memory;
+    }
+};
+
+} // namespace detail
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

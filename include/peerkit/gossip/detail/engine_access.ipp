@@ -105,13 +105,7 @@ PEERKIT_DECL void engine_core::sweep_pruned(slot at) {
     bool const is_spreading = row.queued && table_.reachable() > 1;
     if (is_spreading || (row.state == member_state::dead && now() - row.since < tuning().gossip_to_dead))
         return sweep_soon();
-    pruned_.add(row.key, row.incarnation());
     forget(at, cause::requested);
-}
-
-/// Nodes that missed the flag still send the record. Only the member itself, or a newer record, brings it back.
-PEERKIT_DECL bool engine_core::stays_pruned(wire::record_view const& record, short_id sender) const noexcept {
-    return sender != record.short_id() && !record.revoked() && pruned_.covers(record.short_id(), record.incarnation());
 }
 
 // ---- Removing members ----------------------------------------------------------------------------------------------
@@ -177,7 +171,8 @@ PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announce
     if (at == no_slot || table_[at].revoked() || accepts_by_any_route(record, at)) return false;
     std::uint64_t const accepted = table_[at].incarnation();
     exclude(at);
-    forgotten_.add(record.short_id(), accepted); // other members may still send the record that was accepted
+    // Other members may still send the record that was accepted.
+    departures_.forgotten().add({record.short_id(), accepted, now()});
     notify_if_alone();
     return false;
 }

@@ -23,6 +23,7 @@
 #include <peerkit/gossip/detection/accusations.hpp>
 #include <peerkit/gossip/detection/prober.hpp>
 #include <peerkit/gossip/detection/transitions.hpp>
+#include <peerkit/gossip/dissemination/departures.hpp>
 #include <peerkit/gossip/dissemination/digest_sync.hpp>
 #include <peerkit/gossip/dissemination/entries.hpp>
 #include <peerkit/gossip/dissemination/own_record.hpp>
@@ -208,6 +209,7 @@ protected:
     accusations accusations_;
     transitions transitions_;
     entries entries_;
+    departures departures_;
     digest_sync digest_sync_;
     broadcasts broadcasts_;
     request_client request_client_;

@@ -20,8 +20,9 @@ PEERKIT_DECL engine_context::engine_context(std::unique_ptr<policy_calls> polici
       table_{tuning().max_members, hash_seeds_[0], options_.shared}, suspicions_{tuning().max_suspicions},
       source_cache_{hash_seeds_[1]}, paths_{std::move(options_.subnets), std::move(options_.may_contact)},
       transport_{{hash_seeds_[1], hash_seeds_[0]}}, signatures_{tuning(), hash_seeds_[1]}, prober_{tuning()},
-      accusations_{tuning()}, entries_{tuning()}, digest_sync_{tuning()}, broadcasts_{tuning(), key_},
-      request_client_{tuning()}, request_server_{tuning()}, relay_server_{options_.relay_limits} {}
+      accusations_{tuning()}, entries_{tuning()}, departures_{tuning()}, digest_sync_{tuning()},
+      broadcasts_{tuning(), key_}, request_client_{tuning()}, request_server_{tuning()},
+      relay_server_{options_.relay_limits} {}
 
 PEERKIT_DECL engine_context::~engine_context() = default;
 

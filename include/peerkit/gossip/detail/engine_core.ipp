@@ -22,6 +22,8 @@
 #include <peerkit/gossip/detection/probe_schedule.ipp>
 #include <peerkit/gossip/detection/prober.ipp>
 #include <peerkit/gossip/detection/transitions.ipp>
+#include <peerkit/gossip/dissemination/departure_sync.ipp>
+#include <peerkit/gossip/dissemination/departures.ipp>
 #include <peerkit/gossip/dissemination/digest_sync.ipp>
 #include <peerkit/gossip/dissemination/entries.ipp>
 #include <peerkit/gossip/dissemination/own_record.ipp>

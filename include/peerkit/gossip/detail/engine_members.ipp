@@ -38,9 +38,10 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     if (!record || (record->address_count() == 0 && !record->revoked())) return refuse_malformed();
     if (!record->revoked() && !membership::can_be_reached(*record)) return refuse(gossip_error::unusable_address);
     if (at != no_slot && table_[at].record().id() != record->id()) return refuse(gossip_error::short_id_taken);
-    if (at == no_slot && key.left && !record->revoked() && forgotten_.covers(key.subject, key.incarnation))
+    // Only the member itself can contradict what is known of its departure.
+    if (at == no_slot && (from.sender != key.subject || key.left) &&
+        departures_.outdates(*this, *record, key.left || from.as_dead))
         return refuse(gossip_error::stale);
-    if (at == no_slot && stays_pruned(*record, from.sender)) return refuse(gossip_error::stale);
     if (!trustworthy(*record, from, said, at)) return;
     bool const late = is_late(*record, from);
     // A dead member has no claim to a name that a live one uses.
@@ -78,11 +79,8 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
     std::array<short_id, limits::accusers> kept;
     auto const accusers = admitted_accusers(m, kept);
     if (accusers.empty()) return refuse(gossip_error::not_admitted);
-    using membership::departure;
-    bool const forced = (m.flags & wire::dead_flags::forced_out) != 0;
-    membership::detail::belief claim{m.incarnation, member_state::suspect};
-    if (m.type == wire::message_type::dead) claim.state = member_state::dead;
-    if (pruned || forced) claim.how = pruned ? departure::pruned : departure::forced;
+    auto const state = m.type == wire::message_type::dead ? member_state::dead : member_state::suspect;
+    membership::detail::belief const claim{m.incarnation, state, detail::departure_of(m.flags)};
     transitions_.on_accusation(*this, at, claim, accusers, from, answer);
 }
 
@@ -125,7 +123,7 @@ PEERKIT_DECL bool engine_core::shares_version(wire::record_view const& record) n
 /// Whether the subject speaks a common version, and no handshake has shown that its release is too old.
 PEERKIT_DECL bool engine_core::is_supported(wire::record_view const& record) const noexcept {
     return shares_version(record) &&
-           (record.revoked() || !older_releases_.covers(record.short_id(), record.incarnation()));
+           (record.revoked() || older_releases_.find(record.short_id(), record.incarnation()) == nullptr);
 }
 
 /// Refuses a node that is not supported, and returns why. A note tells the host; `where` is the address of the node.
@@ -169,8 +167,9 @@ PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, orig
 /// since. If the member is alive after all, it will be contacted and announce itself.
 PEERKIT_DECL bool engine_core::is_late(wire::record_view const& record, origin const& from) const noexcept {
     if (record.left()) return false;
-    return from.as_dead || (from.called && forgotten_.may_cover(record.short_id(), record.incarnation())) ||
-           (from.sender != record.short_id() && forgotten_.covers(record.short_id(), record.incarnation()));
+    bool const is_second_hand = from.called || from.sender != record.short_id();
+    return from.as_dead ||
+           (is_second_hand && departures_.forgotten().find(record.short_id(), record.incarnation()) != nullptr);
 }
 
 /// A member has come up at this address, so what runs there has the right key and version now.
@@ -186,6 +185,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
         slot const victim = membership::eviction{table_, self_, rng()}.victim_for(record);
         bool const has_room = victim != no_slot && !(is_live(victim) && (late || record.left()));
         if (has_room ? table_[victim].revoked() : record.revoked()) ++revocations_.dropped;
+        if (!late && !record.left() && (!has_room || is_live(victim))) table_overflows_.add(now());
         if (!has_room) return refuse(gossip_error::table_full);
         drop(victim, cause::evicted, key_);
     }
@@ -200,7 +200,10 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     }
     if (connections_.all().find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
         close_refused_streams();
-    if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
+    membership::forgotten const& forgotten = departures_.forgotten();
+    if (forgotten.has_overflowed() || forgotten.find(record.short_id(), record.incarnation()) != nullptr)
+        table_[at].window.close();
+    departures_.on_inserted(*this, at, from.as_dead || record.left());
     paths_.choose_address(table_[at]);
     (void)endpoints_.note(at, record);
     paths_.on_record(*this, at, false);
@@ -213,6 +216,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     // The cluster that a newcomer joins has these records already.
     bool const is_news = joined_ || (from.sender == record.short_id() && !from.in_exchange);
     if (!from.introduced) updates_.enqueue_newcomer(*this, at, is_news);
+    load_.on_join(table_.reachable(), now(), tuning());
     prober_.add_member(*this, at);
     evidence_ = {};
     prober_.members_changed();
@@ -234,7 +238,6 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     source_cache_.forget(at);
     peers_.on_record(*this, at);
     if (!same_run) {
-        transitions_.forget_flaps(table_[at].key);
         broadcasts_.tallies().on_new_session(at);
         transport_.keys().forget(at);
         table_[at].met = 0;
@@ -257,7 +260,7 @@ PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now
         if (table_[at].record().id() != record->id()) return fail(gossip_error::short_id_taken, 0, "introduce");
         if (record->incarnation() <= table_[at].incarnation()) return {};
     }
-    if (at == no_slot && stays_pruned(*record, key_)) return {};
+    if (at == no_slot && departures_.outdates(*this, *record, false)) return {};
     if (!access().admits(record->id()) || !policies_->admits(record->id()))
         return fail(gossip_error::not_admitted, 0, "introduce");
     if (!is_supported(*record)) return fail(refuse_version(*record, record->first_endpoint()), 0, "introduce");
@@ -309,11 +312,14 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
         return detail::transitions::on_died_again(*this, at);
     }
     byte_view const run = row.record().run_key(); // the record that registries get has none
-    detail::transitions::renewal const change{.has_changed = !equal(row.record().said(), record.said()),
+    bool const is_redescribed = !equal(row.record().said(), record.said());
+    impairment const was = detail::impairment_of(row.record()), is = detail::impairment_of(record);
+    if (is != was && is == impairment::stalling) contacts_.discard_trips(at, table_.end());
+    detail::transitions::renewal const change{.has_changed = is_redescribed || is != was,
                                               .has_restarted = !run.empty() && !record.run_key().empty() &&
                                                                !equal(run, record.run_key())};
-    transitions_.before_renewal(*this, at, record, change);
-    if (change.has_changed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
+    detail::transitions::before_renewal(*this, at, record, change);
+    if (is_redescribed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
     bool const moved = replace(at, record);
     if (row.several && row.proven == 0) mark_shared_addresses(at);
     note_name(at);
@@ -380,19 +386,20 @@ PEERKIT_DECL void engine_core::drop(slot at, cause why, short_id by) {
 }
 
 PEERKIT_DECL void engine_core::forget(slot at, cause why) {
+    auto const how = table_[at].revoked() ? membership::departure::local : table_[at].how_departed();
     save_evidence(at);
     if (table_[at].reported) notify(event_kind::member_removed, why, at, key_);
     updates_.forget(*this, at);
     suspicions_.stop(table_, at);
     contacts_.forget(at);
-    transitions_.forget_flaps(table_[at].key);
     source_cache_.forget(at);
     names_.clear(at);
     endpoints_.clear(at);
     paths_.forget(*this, at);
     relay_server_.forget(*this, table_[at].key);
     // Once it is admitted again, it may come back with the record it has.
-    if (why != cause::not_admitted) forgotten_.add(table_[at].key, table_[at].incarnation());
+    if (why != cause::not_admitted)
+        departures_.forgotten().add({table_[at].key, table_[at].incarnation(), table_[at].since, how});
     transport_.keys().forget(at);
     request_client_.forget(*this, table_[at].key, gossip_error::not_reachable);
     request_server_.retire(table_[at].key, now());

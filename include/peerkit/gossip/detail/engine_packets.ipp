@@ -284,6 +284,11 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case check: prober_.on_check(*this, m, from, answer); break;
     case heard:
     case unheard: accusations_.on_witness_report(*this, m, from, said); break;
+    case wire::message_type::departures:
+        // Outside a comparison it needs no response. A state exchange brings the records and entries anyway.
+        if (!said.compared && (from.in_exchange || table_.find(from.sender) != no_slot))
+            return void(departures_.merge(*this, m.record, from.sender));
+        [[fallthrough]];
     case wire::message_type::digest:
     case wire::message_type::listing:
     case wire::message_type::sums:

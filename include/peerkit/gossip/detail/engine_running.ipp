@@ -36,6 +36,7 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     life_ = life::running;
     broadcasts_.on_start(now);
     started_ = last_received_ = last_frame_ = now;
+    health_.on_ack(now, tuning());
     prober_.begin(*this);
     digest_sync_.start(*this);
     next_reconnect_ = now + uniform(rng(), tuning().contact_period);
@@ -53,7 +54,7 @@ PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) 
 
 // ---- Time -----------------------------------------------------------------------------------------------------------
 
-/// A late timer raises the load factor. A very late one means that this process was paused, not that the other members
+/// A late timer may show overload. A very late one means that this process was paused, not that the other members
 /// have failed, so all timeouts are extended by the gap. Measuring from the last input makes a delay count once,
 /// however many inputs queued up during it.
 // Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
@@ -65,11 +66,14 @@ void engine_core::check_delay(time_point last_input, time_point now) noexcept {
     if (gap > detail::load_factor::tolerance(tuning())) {
         ++counters_.late_timers;
         load_.on_late_timer(gap, now, tuning());
+        load_.on_slow_member(key_, now, tuning());
+        if (!load_.is_mass_join(now)) health_.on_stall(now, tuning());
     }
     if (gap <= tuning().pause_gap) return;
     ++counters_.pauses;
-    prober_.resume(*this, gap);
-    accusations_.clear();
+    health_.on_pause(gap, now, tuning());
+    prober_.postpone(gap);
+    accusations_.postpone(gap);
     last_received_ = saturating_add(last_received_, gap);
     last_frame_ = saturating_add(last_frame_, gap);
     suspicions_.postpone(gap);
@@ -143,7 +147,7 @@ PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t in
     auto const record = own_addresses_.sign(*this, incarnation, left, buffer);
     if (!record) return fail(record.error());
     incarnation_ = incarnation;
-    own_record_.on_announced();
+    own_record_.on_announced(diagnosis());
     bool const is_first = self_ == no_slot;
     if (is_first) {
         self_ = table_.insert(*record, member_state::alive, now());

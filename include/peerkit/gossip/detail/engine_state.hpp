@@ -107,11 +107,14 @@ struct origin {
 struct packet_notes {
     /// Members whose entries one packet compares.
     static constexpr std::size_t most_marks = 32;
+    static constexpr std::size_t max_departures = 4; ///< messages; the next round makes up for further ones
     /// What the packet says about digests.
     struct comparison : wire::digest_head {
         byte_view sums{}, listing{}, pull{};
         std::array<byte_view, most_marks> marks{};
         std::size_t mark_count = 0;
+        std::array<byte_view, max_departures> departures{};
+        std::size_t departure_count = 0;
         bool whole = false; ///< too much differs: everything is to be exchanged
     };
     /// Not defaulted, or g++ would clear the whole of `compared` for every packet.
@@ -170,6 +173,13 @@ struct reply {
                !reports_seen;
     }
 };
+
+/// Decodes `wire::dead_flags`.
+[[nodiscard]] constexpr membership::departure departure_of(std::uint8_t flags) noexcept {
+    if ((flags & wire::dead_flags::pruned) != 0) return membership::departure::pruned;
+    return (flags & wire::dead_flags::forced_out) != 0 ? membership::departure::forced
+                                                       : membership::departure::confirmed;
+}
 
 /// Names that all parts of an engine use.
 struct part_names {

@@ -31,6 +31,7 @@ class local_node;
 class accusations;
 class broadcasts;
 class connection_table;
+class departures;
 class dial_backs;
 class digest_sync;
 class entries;
@@ -135,6 +136,7 @@ public:
     [[nodiscard]] auto& broadcasts() const noexcept { return checked(engine_->broadcasts_); }
     [[nodiscard]] auto& connections() const noexcept { return checked(engine_->connections_); }
     [[nodiscard]] auto& contacts() const noexcept { return checked(engine_->contacts_); }
+    [[nodiscard]] auto& departures() const noexcept { return checked(engine_->departures_); }
     [[nodiscard]] auto& dial_backs() const noexcept { return checked(engine_->dial_backs_); }
     [[nodiscard]] auto& digest_sync() const noexcept { return checked(engine_->digest_sync_); }
     [[nodiscard]] auto& entries() const noexcept { return checked(engine_->entries_); }

@@ -13,6 +13,7 @@
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detection/load_factor.hpp>
+#include <peerkit/gossip/detection/own_health.hpp>
 #include <peerkit/gossip/members/address_book.hpp>
 #include <peerkit/gossip/members/plain_vector.hpp>
 #include <peerkit/gossip/members/shared_records.hpp>
@@ -128,6 +129,9 @@ public:
     void count_accepted_update() noexcept { ++updates_accepted_; }
     /// @}
 
+    [[nodiscard]] own_health& health() noexcept { return health_; }
+    /// What the next record will say about this node's health.
+    [[nodiscard]] health_block diagnosis() const noexcept { return health_.diagnosis(now_, options_.tunables); }
     [[nodiscard]] detail::load_factor& load() noexcept { return load_; }
     [[nodiscard]] detail::load_factor const& load() const noexcept { return load_; }
 
@@ -156,6 +160,7 @@ protected:
     time_point now_{}; ///< of the input that is being handled
     time_point last_received_{};
     time_point last_frame_{};
+    own_health health_;
     detail::load_factor load_;
     membership::detail::plain_vector<std::uint32_t> keys_in_use_;
 };

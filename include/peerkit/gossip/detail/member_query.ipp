@@ -9,18 +9,19 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
 PEERKIT_DECL member_query::operator query_argument() const& noexcept {
-    return {name, role, capability, service, passing, labels, others, departed, unsuspected, entry, where};
+    return {name, role, capability, service, passing, labels, others, departed, unsuspected, stable, entry, where};
 }
 
 PEERKIT_DECL member_query query_argument::copy() const {
     using text = std::string;
     return {text{name}, text{role}, text{capability}, text{service}, passing,     labels.copy(),
-            others,     departed,   unsuspected,      text{entry},   where.copy()};
+            others,     departed,   unsuspected,      stable,        text{entry}, where.copy()};
 }
 
 PEERKIT_DECL bool member_query::matches(member_view const& m) const {
     if ((others && m.is_self()) || (!departed && !m.reachable())) return false;
     if (unsuspected && m.state() == membership::member_state::suspect) return false;
+    if (stable && m.impairment() != impairment::none) return false;
     wire::record_view const record = m.record();
     if (!name.empty() && !in_name_list(name, record.name())) return false;
     if (!role.empty() && !has_one_of(role, record.roles())) return false;

@@ -48,6 +48,8 @@ public:
     [[nodiscard]] PEERKIT_DECL bool has_broadcasts() const noexcept;
     PEERKIT_DECL void write_broadcasts(slot to, wire::packet_writer& packet) const;
     PEERKIT_DECL void write_tallies(slot to, wire::packet_writer& packet) const;
+    /// `sender` knows that the member departed, at the incarnation of its row or later.
+    PEERKIT_DECL void on_departure(slot at, membership::departure how, short_id sender) const;
     /// @}
 
     /// @name From state transitions

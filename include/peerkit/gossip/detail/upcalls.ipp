@@ -54,6 +54,12 @@ PEERKIT_DECL void upcalls::write_tallies(slot to, wire::packet_writer& packet) c
     engine_.broadcasts_.tallies().write(engine_, to, packet);
 }
 
+PEERKIT_DECL void upcalls::on_departure(slot at, membership::departure how, short_id sender) const {
+    reply unsent;
+    engine_.transitions_.on_accusation(engine_, at, {engine_.table_[at].incarnation(), member_state::dead, how},
+                                       std::span{&sender, 1}, {.sender = sender, .in_exchange = true}, unsent);
+}
+
 PEERKIT_DECL void upcalls::on_revoked() const { engine_.find_successors(); }
 
 PEERKIT_DECL void upcalls::on_pruned() const noexcept { engine_.sweep_soon(); }

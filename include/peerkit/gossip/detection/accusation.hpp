@@ -55,6 +55,12 @@ public:
     [[nodiscard]] bool answered() const noexcept { return answered_ != 0; }
     /// Asks the second half, once. False if there is none.
     PEERKIT_DECL bool widen(time_point now) noexcept;
+    /// Waits for another round without asking again. False after a few.
+    bool prolong(time_point now) noexcept {
+        begun_ = now;
+        return ++extra_rounds_ <= max_extra_rounds;
+    }
+    void postpone(duration gap) noexcept { begun_ = saturating_add(begun_, gap); }
     /// Everybody was told; what else members of the jury say goes to everybody as well.
     [[nodiscard]] bool is_published() const noexcept { return published_; }
     void published() noexcept { published_ = true; }
@@ -63,6 +69,8 @@ public:
     void repeat() noexcept { repeated_ = true; }
 
 private:
+    static constexpr std::uint8_t max_extra_rounds = 4;
+
     [[nodiscard]] bool everybody() const noexcept { return answered_ == (1U << open_) - 1U && open_ != 0; }
 
     short_id subject_;
@@ -75,6 +83,7 @@ private:
     std::uint8_t members_;
     std::uint8_t open_ = 0;
     std::uint8_t unheard_ = 0;
+    std::uint8_t extra_rounds_ = 0;
     bool refuted_ = false;
     bool repeated_ = false;
     bool published_ = false;

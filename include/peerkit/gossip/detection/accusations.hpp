@@ -67,8 +67,12 @@ public:
     /// When `tick` is due for an accusation. `suspicion_set::next` gives the same for suspicions.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     PEERKIT_DECL void tick(context node);
-    /// Drops the pending accusations, when this node leaves or resumes after a pause.
+    /// Drops the pending accusations, when this node leaves.
     PEERKIT_DECL void clear() noexcept;
+    /// Call after the process was paused for `gap`.
+    PEERKIT_DECL void postpone(duration gap) noexcept;
+    /// Pings a suspect directly. Step 3 does that, and so does a suspicion with a flap penalty, to find a closed port.
+    PEERKIT_DECL void send_final_probe(context node, slot at);
     /// Drops the accusations against, or confirmed by, a member that is no longer admitted.
     PEERKIT_DECL void forget(short_id key) noexcept;
 
@@ -95,11 +99,12 @@ private:
     PEERKIT_DECL void expire_accusations(context node);
     /// Whether the subject has since refuted, died, left or been removed.
     [[nodiscard]] PEERKIT_DECL static bool is_outdated(const_context node, accusation const& pending) noexcept;
+    [[nodiscard]] PEERKIT_DECL static bool awaits_stalling_witness(const_context node,
+                                                                   accusation const& pending) noexcept;
     [[nodiscard]] PEERKIT_DECL static witness_timeouts timeouts(const_context node) noexcept;
     PEERKIT_DECL void update_deadline(context node) noexcept;
 
     PEERKIT_DECL void expire_suspicions(context node);
-    PEERKIT_DECL void send_final_probe(context node, slot at);
     [[nodiscard]] PEERKIT_DECL std::uint64_t final_probe_nonce(const_context node,
                                                                member const& subject) const noexcept;
     PEERKIT_DECL void record_baseline(const_context node, member const& subject);

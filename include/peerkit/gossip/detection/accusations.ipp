@@ -154,6 +154,8 @@ PEERKIT_DECL void accusations::expire_accusations(context node) {
             ++i;
         } else if (!pending.witnesses().empty() && !pending.is_published()) {
             publish(node, pending); // one confirmation suffices, at the price of a longer suspicion
+        } else if (!pending.answered() && awaits_stalling_witness(node, pending) && pending.prolong(now)) {
+            ++i; // the check is waiting in its socket
         } else {
             // If no witness responded at all, the fault is probably in this node's own network.
             if (!pending.answered()) ++node.counters().probes_unsure;
@@ -166,6 +168,16 @@ PEERKIT_DECL void accusations::expire_accusations(context node) {
 PEERKIT_DECL bool accusations::is_outdated(const_context node, accusation const& pending) noexcept {
     slot const at = node.table().find(pending.subject());
     return !node.is_live(at) || node.table()[at].incarnation() != pending.incarnation();
+}
+
+PEERKIT_DECL bool accusations::awaits_stalling_witness(const_context node, accusation const& pending) noexcept {
+    if (node.self().is_isolated()) return false; // then it suspects without witnesses
+    bool is_found = false;
+    pending.for_each_silent([&](short_id witness) {
+        slot const at = node.table().find(witness);
+        is_found = is_found || (node.is_live(at) && impairment_of(node.table()[at].record()) == impairment::stalling);
+    });
+    return is_found;
 }
 
 PEERKIT_DECL accusations::witness_timeouts accusations::timeouts(const_context node) noexcept {
@@ -182,6 +194,11 @@ PEERKIT_DECL void accusations::update_deadline(context node) noexcept {
         next_ = std::min(next_, pending.begun() + (pending.repeated() ? give_up : retransmit));
 }
 
+PEERKIT_DECL void accusations::postpone(duration gap) noexcept {
+    for (accusation& pending : pending_) pending.postpone(gap);
+    next_ = saturating_add(next_, gap);
+}
+
 PEERKIT_DECL void accusations::clear() noexcept {
     pending_.clear();
     next_ = never;
@@ -194,7 +211,11 @@ PEERKIT_DECL void accusations::expire_suspicions(context node) {
     for (slot at = node.suspicions().expired(now); at != no_slot; at = node.suspicions().expired(now)) {
         membership::suspicion const& suspicion = node.suspicions()[node.table()[at].suspicion];
         bool const needs_final_probe = suspicion.to_look();
-        if (!needs_final_probe) {
+        time_point const earliest = suspicion.start + node.stretch(node.tunables().suspicion_min);
+        if (!needs_final_probe && node.self().load().value() > 1 && now < earliest) {
+            // The overload has shown itself only since this suspicion began.
+            node.suspicions().defer(node.table(), at, std::min(earliest, now + node.tunables().probe_period));
+        } else if (!needs_final_probe) {
             transitions::declare_dead(node, at, cause::suspicion_expired, suspicion.names().front());
         } else if (!final_probe_budget_.take(now)) {
             // Over the rate limit, as after a mass failure: postpone the death rather than skip the probe.

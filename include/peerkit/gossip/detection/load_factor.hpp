@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
@@ -18,13 +19,21 @@ namespace gossip::detail {
 ///
 /// With fixed timers, overload is a metastable failure (Bronson et al., HotOS 2021): late acks cause accusations, whose
 /// gossip and signatures make more acks late. So the factor doubles while the stretched timers cannot absorb the
-/// delays, and then halves every `hold_periods`. An isolated delay, such as one garbage collection, changes nothing.
+/// delays, and then halves every `hold_periods`.
 ///
-/// A fair scheduler starves only the busiest nodes, such as a seed, while all the others cause the load. So slow
-/// members raise the factor too, but only several together: one must not slow down the cluster.
+/// Only saturation counts: the node is late again as soon as it has caught up. Between mere stalls it runs at full
+/// speed, so it postpones its timers by each stall instead, and detects failures in bounded running time.
+///
+/// Slow members have no effect, except during a mass join. A fair scheduler then starves the nodes that are verifying
+/// the newcomers, while those that cause the load see no late timers, and doubling would react only after they had all
+/// accused each other. So three slow members set the factor to its maximum at once.
 class load_factor {
 public:
     static constexpr int hold_periods = 10;
+    /// A cluster that grows by this many members within `mass_join_periods` is in a mass join. That ends
+    /// 2 * `hold_periods` after the last newcomer, or `mass_join_periods` after it while members are slow.
+    static constexpr std::size_t mass_join_size = 16;
+    static constexpr int mass_join_periods = 120;
 
     /// The longest delay that unstretched timers absorb. With it at both ends, an ack arrives as helpers are asked.
     [[nodiscard]] static constexpr duration tolerance(tunables const& tuning) noexcept {
@@ -33,40 +42,65 @@ public:
 
     [[nodiscard]] unsigned value() const noexcept { return value_; }
     [[nodiscard]] duration stretch(duration time) const noexcept { return time * duration::rep{value_}; }
-    /// Whether this node's own timers have been late repeatedly, and recently.
-    [[nodiscard]] bool is_overloaded(time_point now) const noexcept { return now < overloaded_until_; }
+    [[nodiscard]] bool is_mass_join(time_point now) const noexcept { return now < mass_join_until_; }
 
     /// Handles a timer that was late by more than `tolerance`.
     void on_late_timer(duration delay, time_point now, tunables const& tuning) noexcept {
         time_point const start = now - delay;
-        bool const is_repeated = start - hold(tuning) <= late_until_;
-        // A node that is late again at once is saturated, and its packets have been queueing since the first time.
-        if (start - tolerance(tuning) > late_until_) late_since_ = start;
+        // A saturated node's packets have been queueing since the first delay.
+        bool const is_saturated = start - tolerance(tuning) <= late_until_;
+        if (!is_saturated) late_since_ = start;
         late_until_ = now;
-        if (!is_repeated) return;
-        overloaded_until_ = now + hold(tuning);
         duration const absorbed = stretch(tolerance(tuning));
-        if (now - late_since_ > absorbed)
-            raise(now, tuning);
-        else if (now - late_since_ > absorbed / 2)
-            next_ = now + hold(tuning);
+        if (is_saturated && now - late_since_ > absorbed / 2)
+            hold_at(now - late_since_ > absorbed ? value_ * 2 : value_, now, tuning);
     }
 
-    /// Handles a member that acked after its probe had failed, or refuted a suspicion while it was overloaded.
+    /// Handles a member that is new to this node, and brings the live ones to `members`.
+    void on_join(std::size_t members, time_point now, tunables const& tuning) noexcept {
+        duration const window = tuning.probe_period * mass_join_periods;
+        if (now >= baseline_until_) {
+            baseline_until_ = now + window;
+            baseline_ = members;
+        }
+        if (members < baseline_ + mass_join_size) return;
+        if (now >= onset_limit_ + window) onset_limit_ = now + 3 * hold(tuning);
+        onset_until_ = std::min(now + hold(tuning), onset_limit_);
+        mass_join_until_ = std::max(mass_join_until_, now + 2 * hold(tuning));
+        mass_join_limit_ = now + window;
+    }
+
+    /// Handles a member that acked too late or refuted a suspicion, or this node if its timer was late.
     void on_slow_member(short_id member, time_point now, tunables const& tuning) noexcept {
+        if (!is_mass_join(now)) return;
         auto* const known = std::ranges::find(slow_.data(), &slow_.back(), member, &sighting::member);
         std::rotate(slow_.data(), known, known + 1);
         slow_.front() = {member, now};
-        // A burst, as when a paused host resumes, counts once.
-        if (slow_.back().at >= now - hold(tuning) && raised_ <= now - tuning.probe_period) raise(now, tuning);
+        if (slow_.back().at < now - stretch(hold(tuning))) return;
+        hold_at(tuning.max_load_factor, now, tuning);
+        mass_join_until_ = mass_join_limit_;
+    }
+    /// Handles a member that has failed a probe or become a suspect. It may have crashed, so it counts as slow only
+    /// at the onset of a mass join, before better evidence can arrive. Otherwise churn would sustain the factor.
+    void on_silent_member(short_id member, time_point now, tunables const& tuning) noexcept {
+        if (now >= onset_until_) return;
+        bool const had_no_evidence = value_ == 1 || is_guess_;
+        on_slow_member(member, now, tuning);
+        is_guess_ = had_no_evidence && value_ > 1;
+    }
+    /// Whether only silent members have raised the factor.
+    [[nodiscard]] bool is_guess() const noexcept { return is_guess_; }
+    /// Handles a member's closed port, which shows that members are silent because they have crashed.
+    void on_crash(time_point now, tunables const& tuning) noexcept {
+        if (now >= onset_until_) return;
+        onset_until_ = onset_limit_ = now;
+        slow_ = {};
+        if (is_guess_) hold_at(1, now, tuning);
     }
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    void tick(time_point now, tunables const& tuning) noexcept {
-        value_ /= 2;
-        next_ = value_ > 1 ? now + hold(tuning) : never;
-    }
+    void tick(time_point now, tunables const& tuning) noexcept { hold_at(value_ / 2, now, tuning); }
 
 private:
     struct sighting {
@@ -75,18 +109,21 @@ private:
     };
 
     [[nodiscard]] static duration hold(tunables const& tuning) noexcept { return tuning.probe_period * hold_periods; }
-    void raise(time_point now, tunables const& tuning) noexcept {
-        value_ = std::min<unsigned>(value_ * 2, tuning.max_load_factor);
-        raised_ = now;
-        if (value_ > 1) next_ = now + hold(tuning);
+
+    void hold_at(unsigned value, time_point now, tunables const& tuning) noexcept {
+        value_ = std::min<unsigned>(value, tuning.max_load_factor);
+        is_guess_ = false;
+        next_ = value_ > 1 ? now + hold(tuning) : never;
     }
 
     unsigned value_ = 1;
+    bool is_guess_ = false;
     time_point next_ = never;
-    time_point raised_ = time_point::min();
     time_point late_since_{};
     time_point late_until_ = time_point::min();
-    time_point overloaded_until_ = time_point::min();
+    std::size_t baseline_ = 0; ///< the number of members from which growth is measured
+    time_point baseline_until_{}, mass_join_until_{}, mass_join_limit_{}, onset_until_{};
+    time_point onset_limit_ = time_point::min();
     std::array<sighting, 3> slow_{}; ///< the latest distinct members, newest first
 };
 

@@ -70,7 +70,7 @@ public:
     [[nodiscard]] PEERKIT_DECL std::optional<std::size_t> answered_by(short_id sender,
                                                                       std::uint64_t nonce) const noexcept;
     /// How long the ping with that nonce, which `address_of` knows, has been under way; none if it is not kept when it
-    /// was sent.
+    /// was sent, or after a pause.
     [[nodiscard]] PEERKIT_DECL std::optional<duration> under_way(std::uint64_t nonce, time_point now) const noexcept;
     /// Calls `f(i)` for the addresses the ping due now goes to: the first one every time, from the second ping on with
     /// others in turn beside it, so many that all have been tried when helpers are asked (RFC 8305's staggering).
@@ -90,6 +90,8 @@ public:
     /// A TCP connection to an address of the subject was refused. If that holds for all addresses, and for datagrams as
     /// well, the probe soon fails: such reports can be forged, so the subject has time to answer the latest ping.
     void on_dial_refused() noexcept { ++dials_refused_; }
+    /// The process was paused for `gap`. The first time, the verdict also waits for the acks that have queued up.
+    PEERKIT_DECL void postpone(duration gap) noexcept;
     void end() noexcept { active_ = false; }
     /// A helper got no answer either. There are no more such than helpers.
     PEERKIT_DECL void nack() noexcept;
@@ -112,6 +114,7 @@ private:
     [[nodiscard]] PEERKIT_DECL time_point verdict_at() const noexcept;
 
     bool active_ = false;
+    bool was_paused_ = false;
     std::uint8_t tries_ = 0;
     std::uint8_t waves_ = 0;
     std::uint8_t nacks_ = 0;

@@ -5,6 +5,8 @@
 
 #include <peerkit/gossip/detection/probe.hpp>
 
+#include <utility>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
@@ -28,6 +30,12 @@ PEERKIT_DECL std::uint64_t probe::nonce_at(std::size_t i) const noexcept {
 
 PEERKIT_DECL std::optional<ip_endpoint> probe::next_dial() noexcept {
     return dialled_ < where_.size ? std::optional{where_.where[dialled_++]} : std::nullopt;
+}
+
+PEERKIT_DECL void probe::postpone(duration gap) noexcept {
+    if (!std::exchange(was_paused_, true)) gap += plan_.retry;
+    begun_ = saturating_add(begun_, gap);
+    asked_last_ = saturating_add(asked_last_, gap);
 }
 
 PEERKIT_DECL void probe::nack() noexcept {
@@ -69,7 +77,7 @@ PEERKIT_DECL std::optional<std::size_t> probe::answered_by(short_id sender, std:
 
 PEERKIT_DECL std::optional<duration> probe::under_way(std::uint64_t nonce, time_point now) const noexcept {
     std::uint64_t const which = ping_number(nonce_, nonce);
-    if (which >= std::min<std::size_t>(tries_, sent_.size())) return std::nullopt;
+    if (was_paused_ || which >= std::min<std::size_t>(tries_, sent_.size())) return std::nullopt;
     return now - sent_[static_cast<std::size_t>(which)];
 }
 

@@ -80,7 +80,6 @@ public:
     /// Removes the probes whose requester or subject is `key`.
     PEERKIT_DECL void forget(short_id key) noexcept;
     PEERKIT_DECL void keep_only_indirect() noexcept;
-    PEERKIT_DECL void clear() noexcept;
 
 private:
     std::size_t max_indirect_;

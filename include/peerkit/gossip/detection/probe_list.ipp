@@ -73,11 +73,6 @@ PEERKIT_DECL void probe_list::keep_only_indirect() noexcept {
     update_deadline();
 }
 
-PEERKIT_DECL void probe_list::clear() noexcept {
-    probes_.clear();
-    next_ = never;
-}
-
 PEERKIT_DECL void probe_list::update_deadline() noexcept {
     next_ = never;
     for (running_probe const& r : probes_) next_ = std::min(next_, r.probe.next());

@@ -21,11 +21,11 @@ PEERKIT_DECL void prober::stop() noexcept {
     in_flight_.keep_only_indirect();
 }
 
-PEERKIT_DECL void prober::resume(const_context node, duration gap) noexcept {
-    in_flight_.clear();
+PEERKIT_DECL void prober::postpone(duration gap) noexcept {
+    for (std::size_t i = 0; i < in_flight_.size(); ++i) in_flight_[i].probe.postpone(gap);
+    in_flight_.update_deadline();
     heartbeats_.postpone(gap);
-    // Listen for a period first, to learn what happened during the pause.
-    next_period_ = node.now() + node.stretch(node.tunables().probe_period);
+    next_period_ = saturating_add(next_period_, gap);
 }
 
 /// Starts one of SWIM's protocol periods.
@@ -37,6 +37,7 @@ PEERKIT_DECL void prober::begin_period(context node) {
     next_period_ = std::max(saturating_add(next_period_, sends_heartbeats ? period : node.stretch(period)),
                             node.now() + node.tunables().probe_period / 2);
     if (node.own_record().is_yielding(node.now())) return; // nobody acks a node whose identity another one is using
+    node.own_record().update_health(node);
     if (sends_heartbeats) return run_heartbeats(node);
     node.ring().count();
     open_nat_to_predecessors(node);
@@ -48,6 +49,24 @@ PEERKIT_DECL void prober::begin_period(context node) {
     bool const retry_better = node.paths().should_retry_better_address(node, target);
     start(node, target, {.reason = probe_reason::periodic}, plan_for(node, target),
           node.paths().candidate_paths(node, target, retry_better));
+    cover_for_impaired(node, target);
+}
+
+/// An impaired member cannot be relied on to probe its successor, so the healthy member before it does that too.
+PEERKIT_DECL void prober::cover_for_impaired(context node, slot target) {
+    if (node.self().traits().detector.watch != watching::ring || is_impaired(node, node.self().own_slot())) return;
+    slot at = target;
+    for (int skipped = 0; skipped < max_covered && at != no_slot && is_impaired(node, at); ++skipped) {
+        std::uint64_t const distance = node.ring().distance(node.self().key(), node.table()[at].key);
+        at = node.ring().after(node.table(), node.self().key(), distance);
+    }
+    if (at != target && at != no_slot && can_start_extra_probe() &&
+        !node.accusations().is_investigating(node, node.table()[at].key))
+        start_extra_probe(node, at);
+}
+
+PEERKIT_DECL bool prober::is_impaired(const_context node, slot at) noexcept {
+    return impairment_of(node.table()[at].record()) != impairment::none;
 }
 
 PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {

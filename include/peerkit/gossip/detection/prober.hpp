@@ -8,6 +8,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/contact_notes.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/detection/late_acks.hpp>
 #include <peerkit/gossip/detection/probe.hpp>
@@ -41,6 +42,9 @@ namespace gossip::detail {
 class prober : component<accusations, connection_table, contact_log, events, own_addresses, own_record, own_relays,
                          path_selector, policy_calls, relay_server, ring, tcp_fallback, transport, updates> {
 public:
+    /// A link counts as broken after this many probes in a row that succeeded only through a helper.
+    static constexpr std::uint32_t broken_link_probes = 3;
+
     explicit prober(tunables const& tuning) noexcept : in_flight_{tuning.max_relays} {}
 
     /// @name Choosing whom to probe, and when (probe_schedule.ipp)
@@ -48,8 +52,8 @@ public:
     PEERKIT_DECL void begin(context node) noexcept;
     /// Call when this node leaves. Indirect pings for other members still finish.
     PEERKIT_DECL void stop() noexcept;
-    /// Call after the process was paused for `gap`. Drops all probes, whose timeouts now say nothing about the subject.
-    PEERKIT_DECL void resume(const_context node, duration gap) noexcept;
+    /// Call after the process was paused for `gap`, so that timeouts count only the time in which it ran.
+    PEERKIT_DECL void postpone(duration gap) noexcept;
     /// Inserts a member at a random position in the rest of the current round, as SWIM does.
     PEERKIT_DECL void add_member(context node, slot at);
     void members_changed() noexcept { heartbeats_.stale(); }
@@ -80,7 +84,7 @@ public:
     /// member with `no_slot`.
     [[nodiscard]] PEERKIT_DECL static probe_plan plan_for(const_context node, slot target) noexcept;
     /// Sends the direct or indirect pings that `step` calls for.
-    PEERKIT_DECL static void take_step(context node, running_probe& running, probe_step step);
+    PEERKIT_DECL void take_step(context node, running_probe& running, probe_step step);
     /// `on_behalf_of` names the member, if any, that needs a proof of the ack.
     PEERKIT_DECL static void send_ping(context node, slot to, ip_endpoint const& where, std::uint64_t nonce,
                                        passed_question const& on_behalf_of, bool piggyback);
@@ -89,13 +93,15 @@ public:
     PEERKIT_DECL void on_dial_refused(probe& p) noexcept;
     /// Returns true if the ack completed a probe.
     [[nodiscard]] PEERKIT_DECL bool on_ack(context node, std::uint64_t nonce, origin const& from, packet_notes& said);
-    /// Handles an ack that no ping is waiting for. If its probe has failed, it teaches the RTT or the load factor.
+    /// Handles an ack that no ping is waiting for. If its probe has failed, it shows a long path or a slow member.
     PEERKIT_DECL void on_late_ack(context node, slot sender, std::uint64_t nonce);
     /// Returns `no_slot` if the subject has been removed, even if another member now has its slot.
     [[nodiscard]] PEERKIT_DECL static slot subject(const_context node, probe const& p) noexcept;
     /// The probe that awaits an ack with `nonce` from `sender`, or null.
     [[nodiscard]] PEERKIT_DECL running_probe const* find_awaiting(short_id sender, std::uint64_t nonce) const noexcept;
     [[nodiscard]] PEERKIT_DECL probe* find(std::uint64_t nonce) noexcept;
+    /// Notes the first address of each member whose latest probe succeeded only through a helper.
+    [[nodiscard]] contact_notes const& broken_links() const noexcept { return broken_links_; }
     /// Drops the probes of, and for, a member that is no longer admitted.
     void forget(short_id key) noexcept { in_flight_.forget(key); }
     /// @}
@@ -109,6 +115,8 @@ public:
     /// @}
 
 private:
+    static constexpr int max_covered = 8;
+
     /// ICMP errors about `subject` start no further probe before `until`.
     struct icmp_holdoff {
         short_id subject{};
@@ -118,6 +126,8 @@ private:
     PEERKIT_DECL void begin_period(context node);
     [[nodiscard]] PEERKIT_DECL slot next_target(context node) noexcept;
     [[nodiscard]] PEERKIT_DECL static slot pick_responsive(context node) noexcept;
+    PEERKIT_DECL void cover_for_impaired(context node, slot target);
+    [[nodiscard]] PEERKIT_DECL static bool is_impaired(const_context node, slot at) noexcept;
     PEERKIT_DECL void probe_multihomed_member(context node);
     PEERKIT_DECL void open_nat_to_predecessors(context node);
     PEERKIT_DECL void run_heartbeats(context node);
@@ -125,7 +135,10 @@ private:
 
     PEERKIT_DECL void start(context node, slot at, running_probe running, probe_plan const& plan,
                             membership::address_book::endpoints const& paths);
-    PEERKIT_DECL static void probe_indirectly(context node, probe& p);
+    PEERKIT_DECL void probe_indirectly(context node, probe& p);
+    PEERKIT_DECL static bool ask_helper(context node, probe& p, slot helper);
+    PEERKIT_DECL static void note_rtt(context node, slot at, duration rtt);
+    PEERKIT_DECL void assess_link(context node, probe const& p, std::uint64_t nonce, bool is_direct);
     PEERKIT_DECL static void note_working_path(context node, probe const& p, std::size_t address, bool over_tcp,
                                                bool through_helper);
     PEERKIT_DECL void on_failure(context node, running_probe const& failed);
@@ -137,6 +150,8 @@ private:
     time_point next_period_ = never;
     probe_list in_flight_;
     late_acks late_acks_;
+    short_id last_helper_{}; ///< the latest that reached a subject which this node could not
+    contact_notes broken_links_;
     watch_list heartbeats_;
     std::uint32_t periods_ = 0;
     std::vector<slot> round_; ///< SWIM's shuffled round-robin order; only with `watching::shuffled`

@@ -55,6 +55,11 @@ PEERKIT_DECL void prober::take_step(context node, running_probe& running, probe_
         if (!first) node.transport().send_skipped_hello(node, p.address(i), p.subject());
         send_ping(node, p.subject(), p.address(i), p.nonce_at(i), p.question, piggyback);
     });
+    // Waiting for direct pings to time out is pointless if either side is known to lose most of them.
+    auto const is_lossy = [&](slot at) { return impairment_of(node.table()[at].record()) == impairment::lossy; };
+    if (first && last_helper_ != short_id{} && p.plan().waves != 0 &&
+        (is_lossy(p.subject()) || is_lossy(node.self().own_slot())))
+        (void)ask_helper(node, p, node.table().find(last_helper_));
 }
 
 PEERKIT_DECL void prober::send_ping(context node, slot to, ip_endpoint const& where, std::uint64_t nonce,
@@ -72,23 +77,31 @@ PEERKIT_DECL void prober::send_ping(context node, slot to, ip_endpoint const& wh
     node.transport().send(node, where, to, node.paths().max_packet_size(node, to, where), write);
 }
 
-/// The direct pings have timed out: sends SWIM's ping-req to random members that this probe has not asked yet.
+/// The direct pings have timed out: sends SWIM's ping-req to members that this probe has not asked yet. They are random
+/// but for the last one that helped, which in a partial partition may be the only member that reaches both sides.
 PEERKIT_DECL void prober::probe_indirectly(context node, probe& p) {
+    unsigned asked = p.plan().helpers != 0 && ask_helper(node, p, node.table().find(last_helper_)) ? 1 : 0;
     // The draws are bounded because a small cluster may not have enough helpers.
-    for (unsigned asked = 0, draws = 0; asked < p.plan().helpers && draws < 96U; ++draws) {
+    for (unsigned draws = 0; asked < p.plan().helpers && draws < 96U; ++draws) {
         slot const helper = node.random_alive(p.subject_key());
         if (helper == no_slot) break;
-        if (!p.ask(node.table()[helper].key)) continue;
-        ++asked;
-        node.transport().send(node, helper, [&](wire::packet_writer& packet) {
-            packet.indirect_ping(p.nonce(), p.subject_key());
-            node.updates().piggyback_if_near(node, helper, packet);
-        });
+        if (ask_helper(node, p, helper)) ++asked;
     }
     // Like memberlist, also ping over TCP, so that a firewall that drops UDP causes no false positive.
     if (node.tunables().stream_fallback) dial_next_address(node, p);
     node.own_relays().on_probe_timeout(node);
     node.tcp_fallback().on_unanswered(node);
+}
+
+PEERKIT_DECL bool prober::ask_helper(context node, probe& p, slot helper) {
+    if (helper == no_slot || helper == p.subject() || node.table()[helper].state != member_state::alive ||
+        !p.ask(node.table()[helper].key))
+        return false;
+    node.transport().send(node, helper, [&](wire::packet_writer& packet) {
+        packet.indirect_ping(p.nonce(), p.subject_key());
+        node.updates().piggyback_if_near(node, helper, packet);
+    });
+    return true;
 }
 
 PEERKIT_DECL void prober::dial_next_address(context node, probe& p) {
@@ -126,12 +139,18 @@ PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const
     in_flight_.remove(i);
     in_flight_.update_deadline();
     bool const direct = from_subject && !from.over_stream;
-    if (done.reason == probe_reason::periodic) node.policies().probe_answered(key, direct);
+    node.self().health().on_ack(node.now(), node.tunables());
+    if (!from_subject) last_helper_ = from.sender;
+    if (done.reason == probe_reason::periodic && subject(node, done.probe) != no_slot) {
+        // What an impaired member loses says nothing about this node.
+        if (direct || !is_impaired(node, done.probe.subject())) node.policies().probe_answered(key, direct);
+        if (!from.over_stream) assess_link(node, done.probe, nonce, direct);
+    }
     // A helper pings only members that somebody else cannot reach, so its RTT samples would be biased.
     if (done.reason != probe_reason::indirect) {
         if (auto const rtt = done.probe.under_way(nonce, node.now());
             rtt && direct && subject(node, done.probe) != no_slot) {
-            node.contacts().measured(done.probe.subject(), *rtt);
+            note_rtt(node, done.probe.subject(), *rtt);
             node.counters().round_trips.add(*rtt);
         }
         note_working_path(node, done.probe, *done.probe.address_of(nonce), from.over_stream, !from_subject);
@@ -140,15 +159,31 @@ PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const
     return true;
 }
 
+PEERKIT_DECL void prober::assess_link(context node, probe const& p, std::uint64_t nonce, bool is_direct) {
+    auto const lost = is_direct ? probe::ping_number(p.nonce(), nonce) : p.tries();
+    node.self().health().on_probe_succeeded(p.subject_key(), static_cast<int>(lost), is_direct,
+                                            node.table().reachable() - 1, node.now(), node.tunables());
+    ip_endpoint const where = node.table()[p.subject()].record().first_endpoint();
+    if (is_direct) return broken_links_.erase(where);
+    // Behind NAT, that is expected until a relay takes over.
+    if (!node.paths().is_behind_nat(p.subject()) && !node.own_addresses().is_unreachable(node.now()))
+        broken_links_.add(where, contact_error::no_direct_path, node.now(), broken_link_probes);
+}
+
 PEERKIT_DECL void prober::on_late_ack(context node, slot sender, std::uint64_t nonce) {
     short_id const key = node.table()[sender].key;
     auto const late = late_acks_.on_ack(key, nonce, node.now());
     if (!late) return;
     ++node.counters().late_acks;
-    if (late->is_long_path)
-        node.contacts().measured(sender, late->delay);
-    else
-        node.self().load().on_slow_member(key, node.now(), node.tunables());
+    node.self().load().on_slow_member(key, node.now(), node.tunables());
+    if (late->is_long_path) note_rtt(node, sender, late->delay);
+    node.policies().accusation_confirmed(key); // the ack did arrive, so the failure was not this node's fault
+}
+
+/// A stalling member's delays are not those of the network, and would lengthen the probes of all members.
+PEERKIT_DECL void prober::note_rtt(context node, slot at, duration rtt) {
+    if (rtt < node.tunables().probe_retry || impairment_of(node.table()[at].record()) != impairment::stalling)
+        node.contacts().measured(at, rtt);
 }
 
 /// Only a direct ack proves an address. One over TCP or through a helper suggests that the direct UDP path is broken.
@@ -173,14 +208,17 @@ PEERKIT_DECL void prober::on_failure(context node, running_probe const& failed) 
     if (failed.reason == probe_reason::rtt) return;
     bool const periodic = failed.reason == probe_reason::periodic;
     if (periodic) ++node.counters().probes_failed;
+    node.self().load().on_silent_member(failed.probe.subject_key(), node.now(), node.tunables());
+    node.self().health().on_probe_failed();
     slot const at = subject(node, failed.probe);
     if (!node.is_live(at)) return;
     if (periodic) {
         node.paths().on_probe_failed(node.table()[at]);
         node.transport().require_handshake(node, at);
     }
-    // Only periodic probes count towards local health, since extra ones target members that are likely to fail.
-    bool const may_accuse = periodic ? node.policies().probe_failed(failed.probe.failure()) : is_locally_healthy(node);
+    // Extra probes and impaired members are likely to fail, so they do not count towards local health.
+    bool const may_accuse = periodic && !is_impaired(node, at) ? node.policies().probe_failed(failed.probe.failure())
+                                                               : is_locally_healthy(node);
     node.accusations().probe_successors(node, node.table()[at].key);
     // An isolated node may never become healthy, but it must still notice that the others are gone.
     if (may_accuse || node.self().is_isolated()) return node.accusations().accuse(node, at);

@@ -6,7 +6,6 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
-#include <peerkit/gossip/detection/flap_log.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/members/precedence.hpp>
 #include <peerkit/wire/record.hpp>
@@ -28,14 +27,14 @@ class transitions : component<accusations, broadcasts, digest_sync, events, peer
 public:
     /// How a member's new record differs from its previous one.
     struct renewal {
-        bool has_changed;   ///< its description
+        bool has_changed;   ///< its description or its impairment
         bool has_restarted; ///< its session
     };
 
     /// @name What the member says
     /// Call `before_renewal`, replace the record, and then call `on_alive` or `on_left`.
     /// @{
-    PEERKIT_DECL void before_renewal(context node, slot at, wire::record_view const& record, renewal change);
+    PEERKIT_DECL static void before_renewal(context node, slot at, wire::record_view const& record, renewal change);
     PEERKIT_DECL static void on_alive(context node, slot at, renewal change, origin const& from);
     PEERKIT_DECL static void on_left(context node, slot at, short_id by);
     /// Withdraws all local suspicions, and the sender's local death. Other deaths wait for `on_vouched_for`, because
@@ -59,6 +58,8 @@ public:
     /// Starts the member's suspicion timer, or shortens it if `accusers` are independent confirmations.
     PEERKIT_DECL void suspect(context node, slot at, std::span<short_id const> accusers, cause why,
                               short_id by = short_id{});
+    /// Nothing listens at the member's port. That is no flap, so a suspect loses its penalty.
+    PEERKIT_DECL static void on_port_closed(context node, slot at) noexcept;
     /// Gossips the death, unless its suspicion was local.
     PEERKIT_DECL static void declare_dead(context node, slot at, cause why, short_id by);
     /// Marks a dead member as one that will not come back, and gossips that.
@@ -71,8 +72,6 @@ public:
     PEERKIT_DECL static void discount_accuser(context node, short_id accuser);
     /// @}
 
-    /// The member has restarted or been removed.
-    void forget_flaps(short_id key) noexcept { flaps_.forget(key); }
     /// May be true after they have ended.
     [[nodiscard]] bool has_local_suspicions() const noexcept { return has_local_suspicions_; }
 
@@ -85,12 +84,13 @@ private:
     /// Whether a member is suspected or dead, or was until a few seconds ago.
     [[nodiscard]] PEERKIT_DECL static bool was_cut_off(const_context node, short_id key) noexcept;
     PEERKIT_DECL static void withdraw_verdict(context node, slot at);
-    PEERKIT_DECL void note_flap(const_context node, slot at);
+    [[nodiscard]] PEERKIT_DECL static flap_history history_of(const_context node, slot at) noexcept;
+    [[nodiscard]] PEERKIT_DECL static membership::suspicion_time timeout_for(const_context node, slot at,
+                                                                             flap_history const& history) noexcept;
     /// Saves the old state's evidence for the next event, ends any suspicion, and sets the state.
     PEERKIT_DECL static void conclude(context node, slot at, member_state state);
     PEERKIT_DECL static void set_state(context node, slot at, member_state state);
 
-    flap_log flaps_;
     bool has_local_suspicions_ = false;
 };
 

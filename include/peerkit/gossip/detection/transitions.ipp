@@ -21,10 +21,12 @@ PEERKIT_DECL void transitions::before_renewal(context node, slot at, wire::recor
     member const& row = node.table()[at];
     node.save_evidence(at);
     bool const was_failing = row.state == member_state::suspect || row.state == member_state::dead;
-    if (was_failing && !change.has_restarted && !record.left()) {
-        note_flap(node, at);
-        if (wire::find_block(record.blocks(), wire::record_layout::overloaded_block))
-            node.self().load().on_slow_member(row.key, node.now(), node.tunables());
+    if (was_failing && !change.has_restarted && !record.left() && !row.hearsay()) {
+        node.self().load().on_slow_member(row.key, node.now(), node.tunables());
+        duration const absence =
+            node.now() - row.since + (row.has_suspicion() ? duration{} : node.tunables().suspicion_min);
+        node.self().health().on_return(absence, node.table().count(member_state::alive) + 1, node.now(),
+                                       node.tunables());
     }
     node.suspicions().stop(node.table(), at);
 }
@@ -144,11 +146,9 @@ PEERKIT_DECL void transitions::suspect(context node, slot at, std::span<short_id
         return;
     }
     if (node.suspicions().full()) return node.refuse(gossip_error::too_many_suspicions);
-    auto bounds = node.policies().time_to_refute(node.tunables(), node.table().reachable());
-    for (duration* const time : {&bounds.shortest, &bounds.longest, &bounds.look_gap}) *time = node.stretch(*time);
-    bounds = node.policies().time_to_refute_for(node.tunables(), {row.record(), flaps_.history_of(row.key, node.now())},
-                                                bounds);
-    bounds.look_gap = std::max(bounds.look_gap, node.response_timeout(at));
+    node.self().load().on_silent_member(row.key, node.now(), node.tunables());
+    flap_history const history = history_of(node, at);
+    membership::suspicion_time const bounds = timeout_for(node, at, history);
     conclude(node, at, member_state::suspect);
     node.suspicions().start(node.table(), at, accusers, bounds, node.now());
     if (is_local) {
@@ -157,7 +157,41 @@ PEERKIT_DECL void transitions::suspect(context node, slot at, std::span<short_id
     } else {
         node.updates().enqueue(node, at);
     }
+    // A closed port would show that the member needs no extra time.
+    if (history.penalty != duration::zero() || node.self().load().is_guess())
+        node.accusations().send_final_probe(node, at);
     node.notify(event_kind::member_suspected, why, at, by == short_id{} ? accusers.front() : by);
+}
+
+PEERKIT_DECL void transitions::on_port_closed(context node, slot at) noexcept {
+    bool const was_guess = node.self().load().is_guess();
+    if (node.is_live(at)) node.self().load().on_crash(node.now(), node.tunables());
+    for (std::uint32_t i = 0; was_guess && i < node.suspicions().size(); ++i) {
+        slot const suspect = node.suspicions()[i].subject;
+        node.suspicions().shorten(node.table(), suspect, timeout_for(node, suspect, history_of(node, suspect)));
+    }
+    if (node.table()[at].state == member_state::suspect)
+        node.suspicions().shorten(node.table(), at, timeout_for(node, at, {}));
+}
+
+/// The penalty has been decaying since the member last became alive here.
+PEERKIT_DECL flap_history transitions::history_of(const_context node, slot at) noexcept {
+    using std::chrono::milliseconds;
+    member const& row = node.table()[at];
+    health_block const health = health_block::of(row.record());
+    if (health.outages == 0) return {};
+    duration const age = node.now() - row.since;
+    duration const penalty = std::min<duration>(milliseconds{health.penalty_ms}, node.tunables().max_flap_penalty);
+    return {health.outages, milliseconds{health.last_outage_ms}, age, decayed_penalty(penalty, age)};
+}
+
+PEERKIT_DECL membership::suspicion_time transitions::timeout_for(const_context node, slot at,
+                                                                 flap_history const& history) noexcept {
+    auto bounds = node.policies().time_to_refute(node.tunables(), node.table().reachable());
+    for (duration* const time : {&bounds.shortest, &bounds.longest, &bounds.look_gap}) *time = node.stretch(*time);
+    bounds = node.policies().time_to_refute_for(node.tunables(), {node.table()[at].record(), history}, bounds);
+    bounds.look_gap = std::max(bounds.look_gap, node.response_timeout(at));
+    return bounds;
 }
 
 PEERKIT_DECL void transitions::declare_dead(context node, slot at, cause why, short_id by) {
@@ -191,6 +225,7 @@ PEERKIT_DECL void transitions::prune(context node, slot at) {
 
 PEERKIT_DECL void transitions::evict(context node, slot at, cause why, short_id by) {
     conclude(node, at, member_state::dead);
+    node.table()[at].set_departure(membership::departure::local);
     if (node.table()[at].reported) node.notify(event_kind::member_dead, why, at, by);
 }
 
@@ -204,10 +239,16 @@ PEERKIT_DECL void transitions::discount_accuser(context node, short_id accuser) 
 // ---- Local verdicts -------------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void transitions::on_heard_from(context node, slot sender) {
+    // A stalling member explains its own silence, so it is no sign that this node's network has come back.
+    bool const lifts_all = has_local_suspicions_ &&
+                           (sender == no_slot || impairment_of(node.table()[sender].record()) != impairment::stalling);
     // Backwards, because ending a suspicion moves the last one into its place.
     for (std::size_t i = std::exchange(has_local_suspicions_, false) ? node.suspicions().size() : 0; i-- > 0;) {
         membership::suspicion const& suspicion = node.suspicions()[static_cast<std::uint32_t>(i)];
-        if (suspicion.is_local) withdraw_verdict(node, suspicion.subject);
+        if (suspicion.is_local && (lifts_all || suspicion.subject == sender))
+            withdraw_verdict(node, suspicion.subject);
+        else if (suspicion.is_local)
+            has_local_suspicions_ = true;
     }
     if (sender != no_slot) on_vouched_for(node, sender);
 }
@@ -231,25 +272,6 @@ PEERKIT_DECL void transitions::withdraw_verdict(context node, slot at) {
 }
 
 // ---- Bookkeeping ----------------------------------------------------------------------------------------------------
-
-/// Only confirmed outages count, so that a single false accusation does not slow down detection.
-PEERKIT_DECL void transitions::note_flap(const_context node, slot at) {
-    member const& row = node.table()[at];
-    duration const age = node.now() - row.since;
-    // A suspicion begins about two periods into an outage.
-    duration outage = age + 2 * node.tunables().probe_period;
-    if (row.has_suspicion()) {
-        membership::suspicion const& suspicion = node.suspicions()[row.suspicion];
-        if (suspicion.is_local || (suspicion.accuser_count == 1 && suspicion.accusers[0] != node.self().key())) return;
-    } else {
-        // Damping could not have bridged a longer outage.
-        if (row.how_departed() != membership::departure::confirmed || row.hearsay() ||
-            age > node.tunables().max_flap_penalty)
-            return;
-        outage += node.tunables().suspicion_min;
-    }
-    flaps_.on_recovery(row.key, outage, node.tunables().max_flap_penalty, node.now());
-}
 
 PEERKIT_DECL void transitions::conclude(context node, slot at, member_state state) {
     node.save_evidence(at);

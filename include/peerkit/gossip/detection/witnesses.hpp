@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_table.hpp>
+#include <peerkit/gossip/members/health_block.hpp>
 #include <peerkit/gossip/members/last_heard.hpp>
 #include <peerkit/gossip/members/ring.hpp>
 
@@ -51,6 +52,7 @@ private:
 ///
 /// The first is chosen by rendezvous hashing. Every node computes the same ranking, so an accuser cannot pick its
 /// witnesses. The ranking changes only every 256 incarnations, so the subject cannot cheaply redraw them by refuting.
+/// Impaired members rank last, so that they do not hold up the detection of other failures.
 ///
 /// After a mass failure that group is dead too, so the second prefers the members that were heard most recently.
 struct witness_set : lowest_ranked<12> {
@@ -60,7 +62,10 @@ struct witness_set : lowest_ranked<12> {
         auto const for_each_candidate = [&](auto&& f) {
             table.for_each_live([&](membership::slot at, membership::member const& row) {
                 if (row.state != membership::member_state::alive || row.key == self || row.key == subject) return;
-                f(at, row.key, ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ seed), 0));
+                std::uint64_t const hash =
+                    ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ seed), 0);
+                std::uint64_t const is_impaired = impairment_of(row.record()) != impairment::none ? 1 : 0;
+                f(at, row.key, is_impaired << 63U | hash >> 1U);
             });
         };
         lowest_ranked<most / 2> first;

@@ -10,6 +10,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
+#include <peerkit/gossip/dissemination/departures.hpp>
 #include <peerkit/gossip/dissemination/exchange_partners.hpp>
 #include <peerkit/gossip/members/table_comparison.hpp>
 #include <peerkit/gossip/tunables.hpp>
@@ -19,6 +20,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
@@ -30,13 +32,15 @@ namespace gossip::detail {
 /// 3. Once the differing ranges are small, one side sends a `listing` of their members.
 /// 4. The other pushes its newer records, pulls those that it lacks, and compares entries by their hashes (`marks`).
 ///
+/// The same round compares the `departures`, under a digest of their own that nodes of release 0.4 skip.
+///
 /// Every packet is self-contained, so nothing is retransmitted: the next round makes up for a loss. If nearly
 /// everything differs, the nodes fall back to `push_pull`, or fetch members in batches if TCP does not connect.
 ///
 /// The interval starts at `tunables::exchange_least`, doubles with each round up to the policy's period, and shrinks
 /// again when rounds find differences.
-class digest_sync : component<connection_table, entries, events, own_record, peer_selector, policy_calls, push_pull,
-                              transport, upcalls, updates> {
+class digest_sync : component<connection_table, departures, entries, events, own_record, peer_selector, policy_calls,
+                              push_pull, transport, upcalls, updates> {
 public:
     explicit digest_sync(tunables const& tuning) noexcept
         : initiator_budget_{tuning.comparison_packets, tuning.comparison_packets},
@@ -91,6 +95,7 @@ private:
     /// A difference of up to this many members or ranges never triggers a push-pull exchange.
     static constexpr std::size_t push_pull_threshold = 64;
     static constexpr std::size_t max_marks = packet_notes::most_marks;
+    static constexpr std::size_t max_departure_messages = packet_notes::max_departures;
     /// Datagrams per response, so that a member cannot cause a burst by claiming that everything differs.
     static constexpr unsigned max_responses = 8;
 
@@ -114,19 +119,27 @@ private:
     [[nodiscard]] PEERKIT_DECL slot choose_partner(context node);
     PEERKIT_DECL static void write_digest(const_context node, wire::packet_writer& packet, wire::digest_kind kind,
                                           std::uint64_t salt) noexcept;
+    PEERKIT_DECL void compare_live(context node, response_state& to, bool is_initiator);
     PEERKIT_DECL void advance(context node, response_state& to, bool is_initiator);
     template <typename Fill>
     bool send(context node, wire::digest_kind kind, response_state& to, Fill&& fill);
     PEERKIT_DECL bool send_top_level(context node, wire::digest_kind kind, std::size_t members, response_state& to);
     PEERKIT_DECL void send_subranges(context node, response_state& to);
     PEERKIT_DECL void send_listing(context node, wire::digest_kind kind, response_state& to);
-    PEERKIT_DECL void send_records(context node, response_state& to);
+    PEERKIT_DECL void send_records(context node, std::span<slot const> to_push, std::span<wire::pulled const> to_pull,
+                                   std::span<slot const> to_compare, response_state& to);
     PEERKIT_DECL void send_entries(context node, byte_view body, std::uint64_t salt, response_state& to);
     [[nodiscard]] PEERKIT_DECL static bool sizes_diverge(const_context node, std::size_t theirs) noexcept;
     /// Whether a partner that reports `theirs` members knows far more than we do.
     [[nodiscard]] PEERKIT_DECL static bool is_behind(const_context node, std::size_t theirs) noexcept;
     [[nodiscard]] PEERKIT_DECL bool catch_up(context node, std::size_t theirs, response_state& to);
     [[nodiscard]] PEERKIT_DECL bool escalate(context node, response_state& to);
+
+    // departure_sync.ipp
+    PEERKIT_DECL static void write_departure_sums(const_context node, wire::packet_writer& packet) noexcept;
+    PEERKIT_DECL void compare_departures(context node, byte_view body, response_state& to);
+    PEERKIT_DECL void narrow_departures(context node, departures::message const& theirs, response_state& to);
+    PEERKIT_DECL void repair_departed(context node, departures::message const& theirs, response_state& to);
 
     membership::table_comparison diff_;
     exchange_partners partners_;

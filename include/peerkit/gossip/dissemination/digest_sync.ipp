@@ -40,7 +40,7 @@ PEERKIT_DECL void digest_sync::compare_with(context node, slot at) {
     partners_.begin(node.table()[at].key, node.self().updates_accepted(), true);
     ++node.counters().comparisons;
     node.transport().send(node, at, [&](wire::packet_writer& packet) {
-        write_digest(node, packet, wire::digest_kind::ask, 0);
+        write_request(node, packet);
         node.upcalls().write_tallies(at, packet);
     });
 }
@@ -65,12 +65,19 @@ PEERKIT_DECL void digest_sync::collect(context node, wire::message const& m, ori
         said.compared.emplace(packet_notes::comparison{m.digest()});
         return;
     }
-    // The root digest must come first. Only marks may repeat.
+    // The root digest must come first. Only marks and departures may repeat.
     if (!said.compared) return node.refuse(gossip_error::message_out_of_place);
     if (m.type == wire::message_type::entry_marks) {
         auto& compared = *said.compared;
         if (compared.mark_count == max_marks) return node.refuse(gossip_error::message_out_of_place);
         compared.marks[compared.mark_count++] = m.record;
+        return;
+    }
+    if (m.type == wire::message_type::departures) {
+        auto& compared = *said.compared;
+        // Merging may send packets, which it could not do while the response is being written.
+        if (compared.departure_count < max_departure_messages && node.departures().merge(node, m.record, from.sender))
+            compared.departures[compared.departure_count++] = m.record;
         return;
     }
     byte_view& body = m.type == wire::message_type::sums      ? said.compared->sums
@@ -82,9 +89,15 @@ PEERKIT_DECL void digest_sync::collect(context node, wire::message const& m, ori
 
 /// Responds to one packet of a round. No state is kept between steps, so each packet is self-contained.
 PEERKIT_DECL void digest_sync::advance(context node, response_state& to, bool is_initiator) {
+    if (to.peer == no_slot || !node.self().active()) return;
+    compare_live(node, to, is_initiator);
+    packet_notes::comparison const& theirs = *to.said.compared;
+    for (std::size_t i = 0; i < theirs.departure_count; ++i) compare_departures(node, theirs.departures[i], to);
+}
+
+PEERKIT_DECL void digest_sync::compare_live(context node, response_state& to, bool is_initiator) {
     packet_notes::comparison const& theirs = *to.said.compared;
     origin const& from = to.from;
-    if (to.peer == no_slot || !node.self().active()) return;
     bool const equal = theirs.sum == node.table().digest().root() && theirs.members == node.table().reachable();
     std::size_t const members = std::max<std::size_t>(node.table().reachable(), theirs.members);
     if (is_behind(node, theirs.members)) {
@@ -139,12 +152,12 @@ PEERKIT_DECL void digest_sync::advance(context node, response_state& to, bool is
         auto const listing = wire::listing_view::parse(theirs.listing);
         if (!listing) return node.refuse_malformed();
         diff_.sort_out(node.table(), node.entries().store(), *listing, theirs.salt);
-        send_records(node, to);
+        send_records(node, diff_.to_tell(), diff_.to_pull(), diff_.differing(), to);
     } else if (!theirs.pull.empty()) {
         auto const pull = wire::pull_view::parse(theirs.pull);
         if (!pull) return node.refuse_malformed();
         diff_.look_up(node.table(), *pull);
-        send_records(node, to);
+        send_records(node, diff_.to_tell(), diff_.to_pull(), diff_.differing(), to);
     }
     for (std::size_t i = 0; i < theirs.mark_count; ++i) send_entries(node, theirs.marks[i], theirs.salt, to);
 }
@@ -241,10 +254,9 @@ PEERKIT_DECL void digest_sync::send_listing(context node, wire::digest_kind kind
 
 /// Pushes the records that the partner lacks and pulls those that we lack. Sends entry marks with pushed records, and
 /// for members that differ at the same incarnation.
-PEERKIT_DECL void digest_sync::send_records(context node, response_state& to) {
-    auto const to_push = diff_.to_tell();
-    auto const to_pull = diff_.to_pull();
-    auto const to_compare = diff_.differing();
+PEERKIT_DECL void digest_sync::send_records(context node, std::span<slot const> to_push,
+                                            std::span<wire::pulled const> to_pull, std::span<slot const> to_compare,
+                                            response_state& to) {
     std::size_t pushed = 0, pulled = 0, marked = 0;
     while (pushed < to_push.size() || pulled < to_pull.size() || marked < to_compare.size()) {
         std::size_t const before = pushed + pulled + marked;
@@ -455,6 +467,7 @@ PEERKIT_DECL void digest_sync::start(context node) noexcept {
 
 PEERKIT_DECL void digest_sync::write_request(const_context node, wire::packet_writer& packet) noexcept {
     write_digest(node, packet, wire::digest_kind::ask, 0);
+    write_departure_sums(node, packet);
 }
 
 } // namespace gossip::detail

@@ -10,6 +10,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
+#include <peerkit/gossip/detail/contact_notes.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/members/entry_store.hpp>
 #include <peerkit/gossip/tunables.hpp>
@@ -53,6 +54,8 @@ public:
     /// Drops other members' tombstones that were stored at `before` or earlier.
     void expire_tombstones(time_point before, slot self) noexcept { store_.expire(before, self); }
 
+    /// When a live member's entry did not fit into `tunables::max_entry_bytes`.
+    [[nodiscard]] limit_log const& overflows() const noexcept { return overflows_; }
     [[nodiscard]] store_type const& store() const noexcept { return store_; }
 
     /// Fills the rest of a packet with entries that are below their retransmit limit.
@@ -72,6 +75,7 @@ public:
 private:
     /// Signs, stores and queues the next version of one of our own keys.
     [[nodiscard]] PEERKIT_DECL result<void> sign(context node, std::string_view key, byte_view value, bool erased);
+    [[nodiscard]] PEERKIT_DECL bool was_erased_unseen(std::string_view key) const noexcept;
     [[nodiscard]] PEERKIT_DECL result<void> re_sign(context node, store_type::id own);
     [[nodiscard]] PEERKIT_DECL bool protect_current_entries(context node, wire::entry_view const& inherited);
     [[nodiscard]] PEERKIT_DECL bool admit(context node, slot owner, wire::entry_view const& entry, origin const& from);
@@ -84,6 +88,9 @@ private:
     std::uint64_t version_ = 0;           ///< the highest among our own entries
     std::uint64_t session_base_ = 0;      ///< this session's versions are higher
     std::uint64_t forgotten_through_ = 0; ///< our tombstones up to this version may have been evicted
+    /// The latest keys that the application erased while we had no entry for them.
+    membership::detail::plain_vector<bounded_text<limits::entry_key>> erased_unseen_;
+    limit_log overflows_;
     shared_bucket verify_budget_;
     token_bucket re_sign_budget_{10, 2 * limits::entries}; ///< for superseding an earlier session's entries
 };

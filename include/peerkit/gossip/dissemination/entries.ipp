@@ -35,9 +35,19 @@ PEERKIT_DECL result<void> entries::put(context node, std::string_view key, byte_
 PEERKIT_DECL result<void> entries::erase(context node, std::string_view key) {
     if (!node.self().active()) return fail(gossip_error::not_running, 0, "entry");
     auto const stored = store_.find(node.self().own_slot(), key);
-    if (stored == membership::entry_store::none || store_[stored].erased())
-        return fail(core_error::not_found, 0, "entry");
-    return sign(node, key, {}, true);
+    if (stored != membership::entry_store::none && !store_[stored].erased()) return sign(node, key, {}, true);
+    // An earlier session may have put the key, and the other members may have yet to tell us.
+    if (stored != membership::entry_store::none) {
+        store_.mark_own(stored);
+    } else if (wire::check_entry_key(key) && !was_erased_unseen(key)) {
+        if (erased_unseen_.size() == limits::entries) erased_unseen_.erase(erased_unseen_.begin());
+        erased_unseen_.push_back(bounded_text<limits::entry_key>::cut(key));
+    }
+    return fail(core_error::not_found, 0, "entry");
+}
+
+PEERKIT_DECL bool entries::was_erased_unseen(std::string_view key) const noexcept {
+    return erased_unseen_.find_if([&](auto const& erased) { return erased.view() == key; }) != nullptr;
 }
 
 PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte_view value, bool erased) {
@@ -53,6 +63,7 @@ PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte
     version_ = version;
     store_.mark_own(at);
     store_.push(at);
+    node.updates().on_entry_queued();
     node.table().set_entries_sum(node.self().own_slot(), store_.sum(node.self().own_slot()));
     node.updates().schedule(node);
     return {};
@@ -94,7 +105,10 @@ PEERKIT_DECL void entries::on_entry(context node, byte_view body, origin const& 
     ++node.counters().entries_learnt;
     node.self().count_accepted_update();
     // While joining, do not gossip the cluster's own state back to it.
-    if (node.self().joined() || !from.in_exchange) store_.push(at);
+    if (node.self().joined() || !from.in_exchange) {
+        store_.push(at);
+        node.updates().on_entry_queued();
+    }
     notify_change(node, *entry, from, owner);
 }
 
@@ -136,8 +150,9 @@ PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& en
         node.own_record().notify_conflict(node);
     auto const stored = store_.find(node.self().own_slot(), entry.key());
     bool const written_this_session = stored != membership::entry_store::none && store_.own(stored);
-    bool const erased_this_session = stored == membership::entry_store::none && entry.version() > session_base_ &&
-                                     entry.version() <= forgotten_through_;
+    bool const had_tombstone = entry.version() > session_base_ && entry.version() <= forgotten_through_;
+    bool const erased_this_session = (stored == membership::entry_store::none && had_tombstone) ||
+                                     (!entry.erased() && was_erased_unseen(entry.key()));
     if (!written_this_session && !erased_this_session) {
         if (standing == membership::entry_standing::loses) return;
         if (!protect_current_entries(node, entry)) return node.refuse(gossip_error::too_many_entries);
@@ -179,6 +194,8 @@ PEERKIT_DECL bool entries::protect_current_entries(context node, wire::entry_vie
 PEERKIT_DECL bool entries::evict_for(context node, slot owner, std::size_t bytes) noexcept {
     slot const self = node.self().own_slot();
     if (store_.fits(bytes, self)) return true;
+    if (!node.is_live(owner)) return false; // or anti-entropy would bring back each victim in turn
+    overflows_.add(node.now());
     slot const victim =
         membership::detail::entry_eviction{node.table(), store_, self, node.rng()}.victim_for(owner, bytes);
     if (victim == no_slot) return false;

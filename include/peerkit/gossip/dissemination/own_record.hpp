@@ -14,6 +14,7 @@
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/dissemination/identity_conflict.hpp>
+#include <peerkit/gossip/members/health_block.hpp>
 #include <peerkit/wire/detail/message.hpp>
 #include <peerkit/wire/record.hpp>
 
@@ -38,6 +39,8 @@ class own_record
 public:
     /// Refutes an accusation against our current incarnation.
     PEERKIT_DECL void refute(context node, short_id accuser);
+    /// Handles the news that this identity departed with an incarnation whose record nobody has any more.
+    PEERKIT_DECL void continue_above(context node, std::uint64_t incarnation);
     /// Handles a record that bears our own short id.
     PEERKIT_DECL void on_record(context node, byte_view bytes, wire::record_key const& key, origin const& from,
                                 packet_notes& said, reply& answer);
@@ -50,7 +53,12 @@ public:
     void on_clone_dead(std::uint64_t incarnation) noexcept { dead_clone_incarnation_ = incarnation; }
     /// A member has the clone's record but cannot reach it, so we treat the clone as dead.
     PEERKIT_DECL void on_clone_unreachable() noexcept;
-    void on_announced() noexcept { yield_until_ = {}; }
+    /// Announces this node's health if it has changed.
+    PEERKIT_DECL void update_health(context node);
+    void on_announced(health_block const& health) noexcept {
+        yield_until_ = {};
+        announced_health_ = health;
+    }
 
     [[nodiscard]] bool is_yielding(time_point now) const noexcept { return now < yield_until_; }
     /// Reports a clone to the application, at most once per ten seconds. `where` is its address, if known.
@@ -65,6 +73,9 @@ public:
 private:
     /// A clone outbids in small steps. A record that is further ahead than this belongs to an earlier session.
     static constexpr std::uint64_t max_clone_lead = 1024;
+    /// This many members, or an eighth of a large cluster, may announce an impairment unasked.
+    static constexpr std::size_t min_impaired = 32;
+    static constexpr std::size_t max_health_delay = 16; ///< in probe periods, on average
     static constexpr duration yield_time = std::chrono::minutes{10};
 
     /// Whether a record lists none of our addresses.
@@ -78,6 +89,7 @@ private:
     std::uint64_t yielded_to_ = 0;             ///< the clone's incarnation
     std::uint64_t dead_clone_incarnation_ = 0; ///< never yield to this one
     time_point last_notified_{};
+    health_block announced_health_; ///< even if the record had no room for it
 };
 
 } // namespace gossip::detail

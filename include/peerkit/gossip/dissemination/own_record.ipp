@@ -51,13 +51,37 @@ PEERKIT_DECL void own_record::on_record(context node, byte_view bytes, wire::rec
     if (node.announce_self(key.incarnation + 1, false)) answer.announce(node.self().own_slot());
 }
 
+PEERKIT_DECL void own_record::continue_above(context node, std::uint64_t incarnation) {
+    if (incarnation <= node.self().incarnation() || !node.self().active() || is_yielding(node.now())) return;
+    if (takeovers_.take(node.now()) && node.announce_self(incarnation + 1, false))
+        node.self().begin_session(incarnation + 1);
+}
+
 PEERKIT_DECL void own_record::refute(context node, short_id accuser) {
     // Rate limiting is safe, because one new record refutes all earlier accusations.
     if (!refutations_.take(node.now())) return;
+    node.self().health().on_accused(node.now(), node.tunables());
     if (!node.announce_self(node.self().incarnation() + 1, false)) return;
     ++node.counters().refutations;
     node.policies().self_refuted();
     node.notify(event_kind::self_refuted, cause::accused, node.self().own_slot(), accuser);
+}
+
+/// Every member verifies each announcement, so a fault that affects them all must not make them all announce it. They
+/// spread their announcements over some periods, and stop once so many are impaired that nobody could avoid them.
+PEERKIT_DECL void own_record::update_health(context node) {
+    health_block const health = node.self().diagnosis();
+    // A new record would revive a node that cannot hear.
+    if (health == announced_health_ || node.self().hears_nobody()) return;
+    std::size_t const members = node.table().reachable();
+    if (uniform(node.rng(), std::uint64_t{std::min(1 + members / min_impaired, max_health_delay)}) != 0) return;
+    if (health.reason != impairment::none) {
+        std::size_t impaired = 0;
+        node.table().for_each_live(
+            [&](slot, member const& row) { impaired += impairment_of(row.record()) != impairment::none ? 1U : 0U; });
+        if (impaired >= std::max(min_impaired, members / 8)) return;
+    }
+    (void)node.announce_self(node.self().incarnation() + 1, false);
 }
 
 PEERKIT_DECL bool own_record::is_elsewhere(const_context node, wire::record_view const& record) noexcept {

@@ -21,7 +21,8 @@ namespace gossip::detail {
 /// Push-pull state exchange: the initiator sends its records and entries, and the responder merges them and replies
 /// with its merged state. Nodes use it to join, to merge two clusters, and to catch up when they are too far behind for
 /// `digest_sync`. The state of each exchange lives in its connection's `stream_state`.
-class push_pull : component<connection_table, digest_sync, entries, events, policy_calls, transport, upcalls, updates> {
+class push_pull
+    : component<connection_table, departures, digest_sync, entries, events, policy_calls, transport, upcalls, updates> {
 public:
     explicit push_pull(std::uint64_t hash_key) noexcept : budget_{hash_key} {}
 

@@ -48,6 +48,7 @@ PEERKIT_DECL bool push_pull::on_begin(const_context node, wire::message const& m
     bool const is_reply = (m.flags & wire::exchange_flags::reply) != 0;
     if (s.exchanging || (s.use != purpose::serve && !is_initiator) || is_reply != is_initiator) return false;
     s.exchanging = true;
+    if (is_reply && (m.flags & wire::exchange_flags::full) != 0) s.refused = gossip_error::table_full;
     s.news_before = node.self().updates_accepted();
     s.alive_before = static_cast<std::uint32_t>(node.table().reachable()) - (is_recent(node, s.partner) ? 1U : 0U);
     if (!is_initiator && (m.flags & wire::exchange_flags::join) != 0) s.reason = exchange_reason::join;
@@ -57,6 +58,14 @@ PEERKIT_DECL bool push_pull::on_begin(const_context node, wire::message const& m
 PEERKIT_DECL bool push_pull::on_end(context node, stream_state& s) {
     if (!s.exchanging) return false;
     if (s.use == purpose::exchange) return true;
+    if (node.table().find(s.partner) == no_slot && node.table().size() >= node.table().max_size()) {
+        // With our records, the initiator would take itself for a member.
+        node.transport().send_frame(node, s, [&](wire::packet_writer& packet) {
+            packet.exchange_begin(wire::exchange_flags::reply | wire::exchange_flags::full);
+            packet.exchange_end(0);
+        });
+        return true;
+    }
     if (!budget_.ready(s.where.address, node.now())) {
         // A full reply is expensive. Our own record is enough for a join, and anti-entropy delivers the rest.
         node.refuse(gossip_error::exchange_over_budget);
@@ -83,6 +92,8 @@ PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint
                                                 std::max(min_tombstones, table.reachable())};
     slot at = members.next();
     store_type::id last_entry = store_type::none; // the last one sent for row `at`
+    std::size_t position = 0;
+    departures::batch departed = node.departures().next_batch(node, {}, nullptr, position);
     std::uint32_t announced = 0;
     bool begun = false, ended = false, is_row_split = false;
     constexpr std::size_t max_member_size = 3 + limits::record + 3 + 17 + 8 * limits::accusers;
@@ -94,6 +105,11 @@ PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint
                 node.upcalls().write_tallies(table.find(s.partner), packet);
             }
             begun = true;
+            // The departures come first, so that the tombstones inherit their ages.
+            for (; departed.size != 0; departed = node.departures().next_batch(node, {}, nullptr, position)) {
+                if (packet.size() > limits::stream_frame / 4) return;
+                (void)departures::message::write(packet, departures::message::kind::news, {}, departed.view());
+            }
             unsigned signatures = 0;
             for (; at != no_slot && signatures < signatures_per_frame; at = members.next()) {
                 if (!node.policies().offers(table[at], s.reason)) continue;
@@ -125,6 +141,7 @@ PEERKIT_DECL void push_pull::finish(context node, stream_state const& s) {
     std::size_t const alive = node.table().reachable();
     if (alive < 2 && s.use == purpose::exchange && s.reason == exchange_reason::join) {
         // The join added no member. If we refused the partner's record, report that reason.
+        if (s.refused == gossip_error::table_full) return on_connection_lost(node, s, contact_error::table_full);
         return on_connection_lost(node, s, error{s.refused.value_or(gossip_error::stream_refused), 0, "members"});
     }
     bool const has_just_joined = !node.self().joined() && alive > 1;

@@ -42,6 +42,8 @@ public:
     /// Handles an update that we already have. If the queue is long, it counts as one of our own transmissions.
     PEERKIT_DECL void on_duplicate(context node, slot at) noexcept;
     PEERKIT_DECL void forget(context node, slot at) noexcept;
+    /// Call after queueing an entry, which travels around the ring like any other update.
+    void on_entry_queued() noexcept { is_successor_due_ = true; }
     void on_death(time_point now) noexcept { last_death_ = now; }
 
     [[nodiscard]] std::size_t size() const noexcept { return queue_.size(); }

@@ -134,7 +134,8 @@ PEERKIT_DECL membership::slot updates::pick_target(context node) {
         at != no_slot) {
         // With a backlog, the successor would use up the transmissions of updates that it already has. One in another
         // group has few other sources.
-        if (queue_.size() <= max_successor_backlog || !node.peers().is_near(at)) return at;
+        std::size_t const backlog = queue_.size() + node.entries().store().queued();
+        if (backlog <= max_successor_backlog || !node.peers().is_near(at)) return at;
     }
     // One pick in four may be a recently dead member, which gives it a chance to refute.
     bool const include_dead = node.table().count(member_state::dead) != 0 && (node.draw() & 3U) == 0;
@@ -214,6 +215,8 @@ PEERKIT_DECL bool updates::write_update(const_context node, slot at, wire::packe
 PEERKIT_DECL void updates::write_member(const_context node, slot at, wire::packet_writer& packet) {
     if (!node.table()[at].used) return; // removed since it was requested
     member_state const state = node.table()[at].state;
+    // Without its accusation, which stays local, the record would vouch for a member that this node suspects.
+    if (state == member_state::suspect && node.suspicions()[node.table()[at].suspicion].is_local) return;
     if (packet.remaining() < member_size(node, at) || !packet.announce(node.table()[at].record_bytes())) return;
     if (state == member_state::suspect || state == member_state::dead) (void)write_update(node, at, packet);
 }

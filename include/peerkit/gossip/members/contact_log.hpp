@@ -37,6 +37,16 @@ struct contact_log {
         return known ? std::min(known->timeout(), longest_) : usual_;
     }
 
+    /// Takes back a member's round trips, which have turned out to be stalls. `end` is above all slots.
+    void discard_trips(slot at, slot end) noexcept {
+        trips.forget(at);
+        duration longest{};
+        for (slot other = 0; other < end; ++other) {
+            if (auto const known = trips.estimate(other)) longest = std::max(longest, known->timeout());
+        }
+        longest_ = std::min(longest_, longest);
+        usual_ = std::min(usual_, longest);
+    }
     /// Loads ahead of a call for that slot.
     void expect(slot at) const noexcept {
         trips.expect(at);

@@ -1,53 +1,73 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Remembers removed members for a while, so that old records do not bring them back.
+// Remembers members that have no row, so that old records do not bring them back.
 #ifndef PEERKIT_GOSSIP_MEMBERS_FORGOTTEN_HPP
 #define PEERKIT_GOSSIP_MEMBERS_FORGOTTEN_HPP
 
+#include <peerkit/core/clock.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/members/plain_vector.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// Remembers the last incarnation of members that were removed, so that old news does not bring them back. Of two
-/// members with the same place only the later one is remembered, so a few old records may be accepted. Sixteen bytes a
-/// place, allocated when the first member is removed. Not thread safe.
+/// The last incarnation of members that were removed, or that had departed before this node knew them: tombstones
+/// without a record, of 32 bytes each. When it is full, the oldest makes way. Not thread safe.
 class forgotten {
 public:
-    static constexpr std::size_t places = 1024;
-
-    void add(short_id key, std::uint64_t incarnation) {
-        held_.reserve(places);
-        while (held_.size() < places) held_.emplace_back();
-        held_[place_of(key)] = {key, incarnation};
-    }
-    /// Whether that incarnation, or a later one, was forgotten.
-    [[nodiscard]] bool covers(short_id key, std::uint64_t incarnation) const noexcept {
-        if (held_.empty()) return false;
-        entry const& found = held_[place_of(key)];
-        return found.key == key && incarnation <= found.incarnation;
-    }
-    /// Whether it may have been forgotten: another member may have taken its place since.
-    [[nodiscard]] bool may_cover(short_id key, std::uint64_t incarnation) const noexcept {
-        if (held_.empty()) return false;
-        entry const& found = held_[place_of(key)];
-        return found.key != short_id{} && (found.key != key || incarnation <= found.incarnation);
-    }
-
-private:
     struct entry {
         short_id key{};
         std::uint64_t incarnation = 0;
+        time_point since{};
+        departure how = departure::local; ///< `local` if only this node has dropped it, and tells nobody
     };
-    [[nodiscard]] static std::size_t place_of(short_id key) noexcept {
-        return static_cast<std::size_t>(static_cast<std::uint64_t>(key) % places);
+
+    explicit forgotten(std::size_t capacity) noexcept : capacity_{capacity} {}
+
+    /// Replaces any entry for the same member. A full set takes a new one only if that is not the oldest.
+    void add(entry const& member) {
+        if (find(member.key) == nullptr && entries_.size() >= capacity_) {
+            has_overflowed_ = true;
+            entry* const oldest = std::ranges::min_element(entries_, {}, &entry::since);
+            if (oldest == entries_.end() || oldest->since > member.since) return;
+            entries_.erase(oldest);
+        }
+        std::size_t const at = place_of(member.key);
+        if (at < entries_.size() && entries_[at].key == member.key)
+            entries_[at] = member;
+        else
+            entries_.insert(at, member);
+    }
+    void erase(short_id key) noexcept {
+        if (find(key) != nullptr) entries_.erase(&entries_[place_of(key)]);
     }
 
-    detail::plain_vector<entry> held_;
+    /// Returns the member's entry if it is for that incarnation or a later one, and otherwise null.
+    [[nodiscard]] entry const* find(short_id key, std::uint64_t incarnation = 0) const noexcept {
+        std::size_t const at = place_of(key);
+        bool const covers = at < entries_.size() && entries_[at].key == key && incarnation <= entries_[at].incarnation;
+        return covers ? &entries_[at] : nullptr;
+    }
+    /// Whether a member without an entry may have had one.
+    [[nodiscard]] bool has_overflowed() const noexcept { return has_overflowed_; }
+    [[nodiscard]] bool is_full() const noexcept { return entries_.size() >= capacity_; }
+    /// By ascending key.
+    [[nodiscard]] std::span<entry const> entries() const noexcept { return {entries_.begin(), entries_.size()}; }
+
+private:
+    [[nodiscard]] std::size_t place_of(short_id key) const noexcept {
+        return static_cast<std::size_t>(std::ranges::lower_bound(entries_, key, {}, &entry::key) - entries_.begin());
+    }
+
+    std::size_t capacity_;
+    bool has_overflowed_ = false;
+    detail::plain_vector<entry> entries_;
 };
 
 } // namespace membership

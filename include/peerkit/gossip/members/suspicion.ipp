@@ -88,6 +88,15 @@ PEERKIT_DECL void suspicion_set::hurry(member_table const& table, slot subject) 
     next_ = std::min(next_, s.due());
 }
 
+PEERKIT_DECL void suspicion_set::shorten(member_table const& table, slot subject,
+                                         suspicion_time const& bounds) noexcept {
+    suspicion& s = running_[table[subject].suspicion];
+    s.bounds.shortest = std::min(s.bounds.shortest, bounds.shortest);
+    s.bounds.longest = std::min(s.bounds.longest, bounds.longest);
+    s.deadline = std::min(s.deadline, saturating_add(s.start, s.bounds.after(s.accuser_count - 1U)));
+    next_ = std::min(next_, s.due());
+}
+
 PEERKIT_DECL void suspicion_set::stop(member_table& table, slot subject) noexcept {
     bool const runs = table[subject].has_suspicion();
     std::uint16_t const at = std::exchange(table[subject].suspicion, member::no_suspicion);

@@ -112,7 +112,8 @@ PEERKIT_DECL void table_comparison::look_up(member_table const& table, wire::pul
     differing_.clear();
     for (std::size_t i = 0; i < wanted.size(); ++i) {
         slot const at = table.find(wanted[i].key);
-        if (at != no_slot && table[at].incarnation() > wanted[i].known && !table[at].hearsay()) tell_.push_back(at);
+        if (at == no_slot || table[at].incarnation() <= wanted[i].known) continue;
+        if (!table[at].hearsay() || wanted[i].known != 0 || table.entries_sum(at) != 0) tell_.push_back(at);
     }
 }
 

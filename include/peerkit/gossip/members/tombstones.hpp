@@ -36,10 +36,11 @@ inline void list_newest_first(member_table const& table, member_state state, pla
 /// 1. This node, and all revocations: a live member may be admitted only as the successor that one of them names.
 /// 2. The live members.
 /// 3. The `max_tombstones` members that died last, which the partner needs to heal a partition, and as many that left.
-///    Older ones are included only if they have entries, which must stay readable until their owner is forgotten.
+///    Older and second-hand ones are included only if they have entries, which stay readable until their owner is
+///    forgotten. The others travel without their records; see `gossip::detail::departures`.
 ///
-/// Second-hand and pruned tombstones are not forwarded, so that they die out, and neither are local verdicts. The
-/// partner always gets its own: it may have restarted below that incarnation, and has no other way to find out.
+/// Pruned tombstones and local verdicts are left out. The partner always gets its own tombstone: it may have restarted
+/// below that incarnation, and has no other way to find out.
 ///
 /// The table must not change during the iteration. Only a table with more tombstones than the limit causes allocations.
 class exchange_cursor {
@@ -77,10 +78,11 @@ private:
         if (at == self_ || row.revoked()) return self_and_revocations;
         if (row.state <= member_state::suspect) return live_members;
         if (row.key == partner_) return tombstones;
-        if (row.hearsay() || row.locally_dead() || row.pruned()) return omitted;
+        if (row.locally_dead() || row.pruned()) return omitted;
+        if (table_->entries_sum(at) != 0) return tombstones;
+        if (row.hearsay()) return omitted;
         slot const too_old = row.state == member_state::dead ? dead_cutoff_ : left_cutoff_;
-        bool const is_recent = too_old == no_slot || is_newer(*table_, at, too_old);
-        return is_recent || table_->entries_sum(at) != 0 ? tombstones : omitted;
+        return too_old == no_slot || is_newer(*table_, at, too_old) ? tombstones : omitted;
     }
 
     member_table const* table_;

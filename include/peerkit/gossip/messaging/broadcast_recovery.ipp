@@ -335,9 +335,12 @@ PEERKIT_DECL std::uint64_t broadcast_tallies::session_tag(member const& row) noe
     return key.size() < sizeof(std::uint64_t) ? 0 : load_big<std::uint64_t>(key.data());
 }
 
-PEERKIT_DECL void broadcast_tallies::on_sent(std::uint64_t session, std::uint64_t sequence) noexcept {
-    if (std::exchange(session_, session) != session) session_base_ = last_;
-    last_ = sequence;
+PEERKIT_DECL void broadcast_tallies::on_sent(std::uint64_t session, std::uint64_t sequence) {
+    if (sessions_.empty() || sessions_.back().session != session) {
+        if (sessions_.size() == message_windows::max_sessions) sessions_.erase(sessions_.begin());
+        sessions_.push_back({session, last_});
+    }
+    sessions_.back().last = last_ = sequence;
 }
 
 PEERKIT_DECL void broadcast_tallies::on_recovery(const_context node, slot at) {
@@ -349,8 +352,11 @@ PEERKIT_DECL void broadcast_tallies::on_recovery(const_context node, slot at) {
 PEERKIT_DECL void broadcast_tallies::write(const_context node, slot to, wire::packet_writer& packet) const noexcept {
     if (last_ == 0 || to == no_slot) return;
     std::uint64_t const member_base = to < receivers_.size() ? receivers_[to].base : 0;
-    wire::detail::tally{session_tag(node.table()[to]), session_, std::max(session_base_, member_base), last_}.write(
-        packet);
+    for (session_range const& sent : sessions_) {
+        if (sent.last <= member_base && sent.last != last_) continue;
+        wire::detail::tally{session_tag(node.table()[to]), sent.session, std::max(sent.before, member_base), sent.last}
+            .write(packet);
+    }
 }
 
 PEERKIT_DECL void broadcast_tallies::tick(context node) {

@@ -25,7 +25,7 @@ public:
     /// Identifies the member's current session in a tally: the first 8 bytes of its session key.
     [[nodiscard]] PEERKIT_DECL static std::uint64_t session_tag(member const& row) noexcept;
 
-    PEERKIT_DECL void on_sent(std::uint64_t session, std::uint64_t sequence) noexcept;
+    PEERKIT_DECL void on_sent(std::uint64_t session, std::uint64_t sequence);
     /// The member is new or has restarted, so only later broadcasts are meant for it.
     void on_new_session(slot at) {
         if (last_ != 0) receiver_at(at) = {.base = last_};
@@ -33,7 +33,7 @@ public:
     /// The member was declared dead and is alive again.
     PEERKIT_DECL void on_recovery(const_context node, slot at);
 
-    /// Writes the member's tally, if there is one and it fits. `to` may be `no_slot`.
+    /// Writes the member's tally for each recent session, as far as they fit. `to` may be `no_slot`.
     PEERKIT_DECL void write(const_context node, slot to, wire::packet_writer& packet) const noexcept;
 
     /// When `tick` is due.
@@ -44,6 +44,11 @@ public:
 private:
     static constexpr std::size_t datagrams_per_tick = 4;
 
+    struct session_range {
+        std::uint64_t session = 0;
+        std::uint64_t before = 0; ///< `last_` when it began
+        std::uint64_t last = 0;
+    };
     struct receiver {
         std::uint64_t base = 0; ///< `last_` when this node learnt of the member's session
         bool has_recovered = false;
@@ -51,9 +56,9 @@ private:
     [[nodiscard]] PEERKIT_DECL receiver& receiver_at(slot at);
 
     time_point next_ = never;
-    std::uint64_t session_ = 0;
-    std::uint64_t session_base_ = 0; ///< `last_` when `session_` began; sequence numbers continue across sessions
-    std::uint64_t last_ = 0;         ///< the latest sequence number sent
+    std::uint64_t last_ = 0; ///< the latest sequence number sent; the numbers continue across sessions
+    membership::detail::plain_vector<session_range>
+        sessions_;                                         ///< the latest in which this node broadcast, oldest first
     membership::detail::plain_vector<receiver> receivers_; ///< by slot; slots beyond the end have the defaults
 };
 

@@ -75,7 +75,7 @@ public:
     /// Whether this node should have received the broadcast, and cannot confirm that it has.
     [[nodiscard]] bool lacks(short_id sender, std::uint64_t session, std::uint64_t sequence,
                              time_point sent) const noexcept {
-        // Nothing is remembered about the sender's earlier sessions.
+        // Nothing is remembered about a stale session.
         return sent >= started_ && (windows_.fresh(sender, session, sequence) || windows_.stale(sender, session));
     }
     [[nodiscard]] message_store const& store() const noexcept { return store_; }

@@ -19,7 +19,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-/// The highest sequence of the newest session of an origin, and the gaps below it.
+/// The highest sequence of one session of an origin, and the gaps below it.
 ///
 /// A broadcast that is given up counts as lost if it was meant for this run of the node: the application has got an
 /// earlier one, or the origin says so. The others may have been sent before this node started.
@@ -28,20 +28,20 @@ public:
     /// With more gaps than this, the oldest is given up.
     static constexpr std::size_t most_gaps = 512;
 
+    explicit message_window(std::uint64_t session) noexcept : session_{session} {}
+
     [[nodiscard]] std::uint64_t session() const noexcept { return session_; }
     [[nodiscard]] std::uint64_t highest() const noexcept { return highest_; }
     /// Neither received nor given up.
-    [[nodiscard]] PEERKIT_DECL bool fresh(std::uint64_t session, std::uint64_t sequence) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool fresh(std::uint64_t sequence) const noexcept;
     /// Whether it is known to be newer than this run of the node, from an earlier delivery or from a tally.
-    [[nodiscard]] bool is_expected(std::uint64_t session, std::uint64_t sequence) const noexcept {
-        return session == session_ && sequence >= first_counted_;
-    }
-    /// It was received. A newer session gives up all gaps of the one before.
+    [[nodiscard]] bool is_expected(std::uint64_t sequence) const noexcept { return sequence >= first_counted_; }
+    /// It was received.
     /// @param delivered false if it is from before this node started. Unless an earlier one was delivered, all earlier
     /// ones are given up as well.
-    PEERKIT_DECL void mark(std::uint64_t session, std::uint64_t sequence, time_point now, bool delivered = true);
+    PEERKIT_DECL void mark(std::uint64_t sequence, time_point now, bool delivered = true);
     /// The origin has sent the broadcasts up to `last`, and those from `first` on are meant for this run of the node.
-    PEERKIT_DECL void await(std::uint64_t session, std::uint64_t first, std::uint64_t last, time_point now);
+    PEERKIT_DECL void await(std::uint64_t first, std::uint64_t last, time_point now);
 
     /// When the oldest gap was noticed; `never` if there is none.
     [[nodiscard]] time_point oldest_gap() const noexcept { return gaps_.empty() ? never : gaps_[0].noticed; }
@@ -67,19 +67,18 @@ private:
 
     /// The index of the first gap that ends at `sequence` or above.
     [[nodiscard]] PEERKIT_DECL std::size_t place(std::uint64_t sequence) const noexcept;
-    PEERKIT_DECL void begin_session(std::uint64_t session) noexcept;
     PEERKIT_DECL void count_from(std::uint64_t first) noexcept;
     PEERKIT_DECL void fill(std::uint64_t sequence);
     PEERKIT_DECL void give_up_oldest(std::size_t count) noexcept;
 
-    std::uint64_t session_ = 0;
+    std::uint64_t session_;
     std::uint64_t highest_ = 0;
     std::uint64_t first_counted_ = none; ///< the lowest sequence that is known to be meant for this run
     std::uint64_t lost_ = 0;
     membership::detail::plain_vector<gap> gaps_; ///< ascending, and so the oldest first
 };
 
-/// One window for each origin, at most `capacity`. If there is no room for another origin, the one that was silent for
+/// The windows of at most `capacity` origins. If there is no room for another origin, the one that was silent for
 /// the longest time is evicted, if that was `keep` or longer: honest members do not repeat its broadcasts any more. (A
 /// dishonest member could then repeat one once more.) If all have sent something lately, the new origin has to wait.
 ///
@@ -87,6 +86,9 @@ private:
 /// capacity and stays; nothing is allocated once the origins settle.
 class message_windows {
 public:
+    /// An origin begins a new session after a restart or a long pause, while its earlier broadcasts still circulate.
+    static constexpr std::size_t max_sessions = 8;
+
     message_windows(std::size_t capacity, duration keep, std::uint32_t rate, std::uint32_t burst) noexcept
         : capacity_{capacity}, keep_{keep}, rate_{rate}, burst_{burst} {}
 
@@ -95,15 +97,15 @@ public:
                                           std::uint64_t sequence) const noexcept;
     /// See `message_window::is_expected`.
     [[nodiscard]] bool is_expected(short_id origin, std::uint64_t session, std::uint64_t sequence) const noexcept {
-        entry const* const known = find(origin);
-        return known != nullptr && known->window.is_expected(session, sequence);
+        message_window const* const window = find(origin, session);
+        return window != nullptr && window->is_expected(sequence);
     }
-    /// It is of a session that is over.
+    /// Whether the session is older than the `max_sessions` that are remembered.
     [[nodiscard]] PEERKIT_DECL bool stale(short_id origin, std::uint64_t session) const noexcept;
     /// The highest sequence number known to exist in a session of the origin, or 0.
     [[nodiscard]] std::uint64_t highest(short_id origin, std::uint64_t session) const noexcept {
-        entry const* const e = find(origin);
-        return e != nullptr && e->window.session() == session ? e->window.highest() : 0;
+        message_window const* const window = find(origin, session);
+        return window != nullptr ? window->highest() : 0;
     }
     /// Whether `take` would succeed.
     [[nodiscard]] PEERKIT_DECL bool ready(short_id origin, time_point now) const noexcept;
@@ -126,9 +128,12 @@ public:
     void give_up(time_point before, Report report) {
         oldest_gap_ = never;
         for (entry& e : entries_) {
-            e.window.give_up(before);
-            oldest_gap_ = std::min(oldest_gap_, e.window.oldest_gap());
-            if (e.window.has_lost()) report(e.origin, e.window.take_lost());
+            for (message_window& window : e.windows) {
+                window.give_up(before);
+                oldest_gap_ = std::min(oldest_gap_, window.oldest_gap());
+                e.lost += window.take_lost();
+            }
+            if (e.lost != 0) report(e.origin, std::exchange(e.lost, 0));
         }
     }
 
@@ -140,15 +145,19 @@ public:
 private:
     struct entry {
         short_id origin{};
-        message_window window{};
+        membership::detail::plain_vector<message_window> windows{}; ///< by ascending session
         token_bucket budget{};
         time_point used{};
         bool may_have_forgotten = false; ///< an earlier window of this origin may have been evicted
+        std::uint64_t lost = 0;          ///< taken from the windows, and not reported yet
     };
 
     [[nodiscard]] PEERKIT_DECL std::size_t place(short_id origin) const noexcept;
     [[nodiscard]] PEERKIT_DECL entry const* find(short_id origin) const noexcept;
     [[nodiscard]] PEERKIT_DECL entry* find(short_id origin) noexcept;
+    [[nodiscard]] PEERKIT_DECL message_window const* find(short_id origin, std::uint64_t session) const noexcept;
+    /// Returns null if the session is stale.
+    [[nodiscard]] PEERKIT_DECL message_window* open(entry& of, std::uint64_t session, time_point now);
     [[nodiscard]] PEERKIT_DECL entry* make(short_id origin, time_point now);
     PEERKIT_DECL void note_gaps(message_window const& window, time_point now) noexcept;
 

@@ -8,16 +8,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL bool message_window::fresh(std::uint64_t session, std::uint64_t sequence) const noexcept {
-    if (session != session_) return session > session_;
+PEERKIT_DECL bool message_window::fresh(std::uint64_t sequence) const noexcept {
     if (sequence > highest_) return true;
     std::size_t const at = place(sequence);
     return at < gaps_.size() && gaps_[at].first <= sequence;
 }
 
-PEERKIT_DECL void message_window::mark(std::uint64_t session, std::uint64_t sequence, time_point now, bool delivered) {
-    if (!fresh(session, sequence)) return;
-    if (session > session_) begin_session(session);
+PEERKIT_DECL void message_window::mark(std::uint64_t sequence, time_point now, bool delivered) {
+    if (!fresh(sequence)) return;
     if (delivered)
         count_from(sequence);
     else if (sequence >= first_counted_)
@@ -29,20 +27,10 @@ PEERKIT_DECL void message_window::mark(std::uint64_t session, std::uint64_t sequ
     if (gaps_.size() > most_gaps) give_up_oldest(1);
 }
 
-PEERKIT_DECL void message_window::await(std::uint64_t session, std::uint64_t first, std::uint64_t last,
-                                        time_point now) {
-    if (session < session_) return;
-    if (session > session_) begin_session(session);
+PEERKIT_DECL void message_window::await(std::uint64_t first, std::uint64_t last, time_point now) {
     count_from(first);
     if (last > highest_) gaps_.push_back({std::exchange(highest_, last) + 1, last, now});
     if (gaps_.size() > most_gaps) give_up_oldest(1);
-}
-
-PEERKIT_DECL void message_window::begin_session(std::uint64_t session) noexcept {
-    give_up_oldest(gaps_.size());
-    session_ = session;
-    highest_ = 0;
-    first_counted_ = none;
 }
 
 /// The application has got no broadcast below `first_counted_`. So those of them that are in no gap are lost already.
@@ -84,29 +72,50 @@ PEERKIT_DECL void message_window::give_up_oldest(std::size_t count) noexcept {
 
 PEERKIT_DECL bool message_windows::fresh(short_id origin, std::uint64_t session,
                                          std::uint64_t sequence) const noexcept {
-    entry const* const e = find(origin);
-    return e == nullptr || e->window.fresh(session, sequence);
+    message_window const* const window = find(origin, session);
+    return window != nullptr ? window->fresh(sequence) : !stale(origin, session);
 }
 
 PEERKIT_DECL bool message_windows::stale(short_id origin, std::uint64_t session) const noexcept {
     entry const* const e = find(origin);
-    return e != nullptr && session < e->window.session();
+    return e != nullptr && e->windows.size() == max_sessions && session < e->windows[0].session();
 }
 
 PEERKIT_DECL void message_windows::mark(short_id origin, std::uint64_t session, std::uint64_t sequence, time_point now,
                                         bool delivered) {
     entry* const e = find(origin);
-    if (e == nullptr) return;
-    e->window.mark(session, sequence, now, delivered);
-    note_gaps(e->window, now);
+    message_window* const window = e != nullptr ? open(*e, session, now) : nullptr;
+    if (window == nullptr) return;
+    window->mark(sequence, now, delivered);
+    note_gaps(*window, now);
 }
 
 PEERKIT_DECL void message_windows::await(short_id origin, std::uint64_t session, std::uint64_t first,
                                          std::uint64_t last, time_point now) {
     entry* const e = entries_.size() < capacity_ ? make(origin, now) : find(origin);
-    if (e == nullptr) return;
-    e->window.await(session, e->may_have_forgotten ? last + 1 : first, last, now);
-    note_gaps(e->window, now);
+    message_window* const window = e != nullptr ? open(*e, session, now) : nullptr;
+    if (window == nullptr) return;
+    window->await(e->may_have_forgotten ? last + 1 : first, last, now);
+    note_gaps(*window, now);
+}
+
+PEERKIT_DECL message_window* message_windows::open(entry& of, std::uint64_t session, time_point now) {
+    std::size_t at = 0;
+    while (at < of.windows.size() && of.windows[at].session() < session) ++at;
+    if (at < of.windows.size() && of.windows[at].session() == session) return &of.windows[at];
+    if (of.windows.size() == max_sessions) {
+        if (at-- == 0) return nullptr;
+        of.windows[0].give_up(never);
+        note_gaps(of.windows[0], now);
+        of.lost += of.windows[0].take_lost();
+        of.windows.erase(of.windows.begin());
+    }
+    return &of.windows.insert(at, message_window{session});
+}
+
+PEERKIT_DECL message_window const* message_windows::find(short_id origin, std::uint64_t session) const noexcept {
+    entry const* const e = find(origin);
+    return e == nullptr ? nullptr : e->windows.find_if([&](message_window const& w) { return w.session() == session; });
 }
 
 PEERKIT_DECL void message_windows::note_gaps(message_window const& window, time_point now) noexcept {
@@ -134,13 +143,13 @@ PEERKIT_DECL bool message_windows::take(short_id origin, time_point now) {
 }
 
 PEERKIT_DECL std::uint64_t message_windows::missing(wire::broadcast_range const& offered) const noexcept {
-    entry const* const e = find(offered.origin);
-    if (e == nullptr) return offered.bitmap;
+    message_window const* const window = find(offered.origin, offered.session);
+    if (window == nullptr) return stale(offered.origin, offered.session) ? 0 : offered.bitmap;
     std::uint64_t lacking = 0;
     for (std::uint64_t i = 0; i < 64; ++i) {
         std::uint64_t const bit = std::uint64_t{1} << i;
         if ((offered.bitmap & bit) == 0) continue;
-        if (e->window.fresh(offered.session, offered.highest - i)) lacking |= bit;
+        if (window->fresh(offered.highest - i)) lacking |= bit;
     }
     return lacking;
 }

@@ -104,6 +104,7 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
     bool const has_other_path = at != no_slot && paths_.on_unreachable(*this, at);
     prober_.on_unreachable(*this, at, where);
     if (at == no_slot || has_other_path) return;
+    detail::transitions::on_port_closed(*this, at);
     request_client_.on_unreachable(*this, table_[at].key);
     request_server_.on_unreachable(table_[at].key);
 }

@@ -79,22 +79,25 @@ PEERKIT_DECL void own_addresses::on_consensus_changed(context node) {
 PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, std::uint64_t incarnation, bool left,
                                                            byte_span buffer) const {
     byte_view const session = node.self().run_block();
-    constexpr std::size_t empty_block = wire::record_layout::block_head;
     constexpr auto timestamps = wire::detail::broadcast_timestamp::block;
-    std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes + 2 * empty_block> blocks{};
+    health_block const health = node.self().diagnosis();
+    auto const health_bytes = health.encode();
+    std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes + sizeof timestamps +
+                              sizeof health_bytes>
+        blocks{};
     copy_bytes(session, blocks);
     auto const& hidden = node.own_relays().announced();
     std::size_t const size = session.size() + (hidden ? hidden->write(byte_span{blocks}.subspan(session.size())) : 0);
     copy_bytes(timestamps, byte_span{blocks}.subspan(size));
-    blocks[size + empty_block] = std::byte{wire::record_layout::overloaded_block};
-    std::size_t const optional_size = (node.self().load().is_overloaded(node.now()) ? 2 : 1) * empty_block;
+    copy_bytes(health_bytes, byte_span{blocks}.subspan(size + timestamps.size()));
+    std::size_t const optional_size = timestamps.size() + (health == health_block{} ? 0 : health_bytes.size());
     auto const signed_record = [&](description const& self) {
         auto const sign_with = [&](byte_view included) {
             return crypto::sign_record(node.policies(), node.self().network(), self, incarnation, left, buffer,
                                        included);
         };
         // A description near the size limit leaves too little space, so drop blocks from the end.
-        for (std::size_t const included : {size + optional_size, size + empty_block, size}) {
+        for (std::size_t const included : {size + optional_size, size + timestamps.size(), size}) {
             if (auto attempt = sign_with(byte_view{blocks}.first(included))) return attempt;
         }
         return sign_with(session);

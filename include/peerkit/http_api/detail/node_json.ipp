@@ -37,6 +37,7 @@ PEERKIT_DECL void write_json(json_writer& out, member_info const& m) {
     out.field("in_state_s", std::chrono::duration_cast<std::chrono::seconds>(m.in_state).count());
     out.field("incarnation", m.incarnation).field("endpoint", m.endpoint.to_string());
     if (m.incarnation == limits::last_incarnation) out.field("revoked", true);
+    if (m.impairment != gossip::impairment::none) out.field("impairment", to_string(m.impairment));
     if (m.round_trip) out.field("round_trip_us", detail::microseconds(*m.round_trip));
     if (m.heard_since) out.field("heard_since_ms", detail::milliseconds(*m.heard_since));
     detail::write_path(out, m.path);

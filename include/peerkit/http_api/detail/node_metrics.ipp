@@ -57,6 +57,18 @@ inline void write_absent(node_base const& of, metrics_writer& out) {
         out.sample(1, {{"member", name}, {"id", id.to_string()}, {"state", membership::to_string(state)}});
 }
 
+inline void write_impaired(node_base const& of, metrics_writer& out) {
+    std::size_t room = 64;
+    out.gauge("member_impaired", "1 for each live member that announces an impairment, by reason; at most 64.");
+    (void)of.ids({.where = [&](gossip::member_view const& m) {
+        if (m.impairment() == gossip::impairment::none || room == 0) return false;
+        --room;
+        out.sample(1,
+                   {{"member", m.record().name()}, {"id", m.id().to_string()}, {"reason", to_string(m.impairment())}});
+        return false;
+    }});
+}
+
 /// What the operator has to look at.
 [[nodiscard]] inline std::string_view cause_label(error const& why) noexcept {
     using enum gossip::contact_error;
@@ -67,7 +79,8 @@ inline void write_absent(node_base const& of, metrics_writer& out) {
     if (why == older_version || why == newer_version || why == older_release) return "version";
     if (why == datagrams_blocked || why == no_datagrams) return "datagrams";
     if (why == unreachable_address || why == double_address) return "address";
-    if (why == no_relay) return "path";
+    if (why == no_relay || why == no_direct_path) return "path";
+    if (why == table_full) return "capacity";
     return "connection";
 }
 
@@ -177,6 +190,7 @@ inline void write_node(node_base const& of, metrics_writer& out) {
     out.info("This node.", {{"name", self.name}, {"id", of.id().to_string()}, {"version", self.version}});
     write_membership(of, out);
     write_absent(of, out);
+    write_impaired(of, out);
     write_peer_problems(of, out);
     write_probes(of.counters(), out);
     write_traffic(of.counters(), of.sockets(), out);

@@ -397,6 +397,9 @@ const soon = draw => {
 
 // ---- State ----
 const states = ['alive', 'suspect', 'dead', 'left'];
+const impairments = {
+  stalling: 'keeps stalling', lossy: 'loses most of its packets', flapping: 'keeps becoming unreachable',
+};
 let node = null; // the last answer of `health`
 let members = new Map(); // by id, in the order of their names
 let order = [], samples = [], chosen = '';
@@ -636,10 +639,12 @@ function assess() {
   else if (alone && dead.length > 1) {
     clauses.push([node.name + ' has reached no other member', ' for ' + timeAlone()]);
     details.push(`It has declared ${listed(dead.map(name))} dead. Check the network of ${node.name} first.`);
-  } else if (failed && !dead.length) clauses.push([node.name + ' has been unable to join', ' for ' + timeAlone()]);
-  if (dead.length && !(alone && dead.length > 1)) {
+  } else if (failed && !dead.length) {
 )page",
-R"page(    clauses.push(clause(dead, name, 'more members', 'dead'));
+R"page(    clauses.push([node.name + ' has been unable to join', ' for ' + timeAlone()]);
+  }
+  if (dead.length && !(alone && dead.length > 1)) {
+    clauses.push(clause(dead, name, 'more members', 'dead'));
     const label = deadLabel(dead);
     if (label) details.push(`All members with ${label} are dead. The network may be partitioned.`);
   }
@@ -648,6 +653,11 @@ R"page(    clauses.push(clause(dead, name, 'more members', 'dead'));
   if (failing.length) clauses.push([`Calls to ${listed(failing)} may fail`]);
   const severe = clauses.length > 0;
   if (suspect.length && clauses.length < 2) clauses.push(clause(suspect, name, 'more members', 'suspect'));
+  const impaired = alive.filter(m => m.impairment);
+  if (impaired.length && clauses.length < 2) {
+    clauses.push(clause(impaired.map(m => ({ name: m.name })), name, 'more members', 'impaired'));
+  }
+  details.push(...impaired.slice(0, 3).map(m => `${m.name} ${impairments[m.impairment]}.`));
   if (warning.length && !severe) clauses.push(clause(warning, place, 'more services', 'in a warning state'));
   if (maintained.length && !clauses.length) clauses.push(clause(maintained, place, 'more services', 'in maintenance'));
   const gone = [...groupBy(services, name)].filter(([, all]) => !all.some(s => s.usable)).map(([key]) => key);
@@ -722,17 +732,19 @@ let sort = { by: 'state', down: false }, only = '', onlyService = '';
 const relayName = id => [...members.values()].find(m => m.id.startsWith(id))?.name ?? id;
 const detour = m => (m.state === 'alive' || m.state === 'suspect') &&
   (m.relay ? 'through ' + relayName(m.relay) : m.path === 'none' && 'no path');
-const stateWord = m => (link.lost && m.state !== 'left' ? 'was ' : '') + m.state;
+const impairmentOf = m => m.state === 'alive' && m.impairment;
+const stateWord = m => (link.lost && m.state !== 'left' ? 'was ' : '') + (impairmentOf(m) || m.state);
+const stateClass = m => 'state ' + (impairmentOf(m) ? 'suspect' : m.state);
 const healthWord = s => (s.health === 'unknown' ? 'no check' : s.health);
 const serviceName = s => s.name + (s.port ? ':' + s.port : '');
 const labelsOf = m => Object.entries(m.labels).map(label => label.join('='));
 const searched = m =>
-  [m.name, m.id, m.endpoint, m.state, m.version, ...labelsOf(m), ...m.roles,
+  [m.name, m.id, m.endpoint, m.state, m.impairment, m.version, ...labelsOf(m), ...m.roles,
     ...m.services.map(s => serviceName(s) + ' ' + healthWord(s))].join(' ').toLowerCase();
 const has = (m, health) => m.services.some(s => s.health === health);
 const urgency = m =>
-  [m.state === 'dead', m.state === 'suspect', has(m, 'critical'), has(m, 'warning'), m.state === 'alive', true]
-    .indexOf(true);
+  [m.state === 'dead', m.state === 'suspect' || Boolean(impairmentOf(m)), has(m, 'critical'), has(m, 'warning'),
+    m.state === 'alive', true].indexOf(true);
 const sortKey = {
   name: m => m.name,
   state: urgency,
@@ -762,7 +774,7 @@ function rowOf(m) {
   write(name.firstChild, m.name);
   write(name.lastChild, m.self ? ' this node' : '');
   write(state.firstChild, stateWord(m));
-  state.firstChild.className = 'state ' + m.state;
+  state.firstChild.className = stateClass(m);
   write(since, age(m.since));
   fill(services, m.services.map(s => [serviceName(s), s.health, healthWord(s), s.reason]), serviceTags);
   write(version, m.version);
@@ -855,7 +867,7 @@ async function explain() {
   if (!m) return choose('');
   write($('who'), m.name);
   write($('who-state'), stateWord(m));
-  $('who-state').className = 'state ' + m.state;
+  $('who-state').className = stateClass(m);
   const at = order.length > 1 ? order.indexOf(m.id) : -1;
   const neighbour = step => at >= 0 && members.get(order.at((at + step) % order.length))?.name;
   const found = node.candidates.find(c => c.id === m.id || c.addresses.includes(m.endpoint));
@@ -932,7 +944,8 @@ function noteEvent(what) {
     note({ time, kind, text: kind === 'joined' ? 'this node has reached other members' : 'no other member is alive' });
     return true;
   }
-  const text = kind.endsWith('-failed') && what.error
+)page",
+R"page(  const text = kind.endsWith('-failed') && what.error
     ? [what.endpoint, what.error.replace(/^\w+: /, '')].filter(Boolean).join(': ')
     : what.text.replace(/^\S+\s*/, '').replace(/ \[[0-9a-f]{16}\]/, '');
   const ofMember = ofMembers.includes(kind);
@@ -942,8 +955,7 @@ function noteEvent(what) {
 /** An event that `folds` replaces an earlier one with the same text, and counts it. */
 function note(event) {
   const at = event.folds ? events.findIndex(e => e.kind === event.kind && e.text === event.text) : -1;
-)page",
-R"page(  const before = at < 0 ? null : events.splice(at, 1)[0], time = Date.parse(event.time);
+  const before = at < 0 ? null : events.splice(at, 1)[0], time = Date.parse(event.time);
   events.unshift({ ...event, time, first: before?.first ?? time, times: (before?.times ?? 0) + 1 });
   events.length = Math.min(events.length, 1000);
   if (![...$('kind').options].some(o => o.value === event.kind)) $('kind').add(new Option(event.kind, event.kind));
@@ -1237,15 +1249,16 @@ function drawChart(chart, from, to, shown) {
   const { width, height } = chart.svg.getBoundingClientRect(), left = 64, right = width - 8, bottom = height - 20;
   if (!width) return;
   const series = chart.lines.map(line => samples.map((_, i) => line[2](i)));
-  const most = Math.max(1, ...series.flat().filter(Number.isFinite)), power = 10 ** Math.floor(Math.log10(most / 2));
+)page",
+R"page(  const most = Math.max(1, ...series.flat().filter(Number.isFinite));
+  const power = 10 ** Math.floor(Math.log10(most / 2));
   const half = Math.ceil([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find(n => 2 * n * power >= most) * power);
   const x = time => left + ((right - left) * (time - from)) / (to - from);
   const y = value => bottom - ((bottom - 8) * value) / (2 * half);
   chart.timeAt = px => from + ((px - left) * (to - from)) / (right - left);
   const parts = [], empty = !series.flat().some(Number.isFinite);
   for (const value of [0, half, 2 * half]) {
-)page",
-R"page(    parts.push(shape('path', { d: `M${point(left, y(value))}H${right}`, class: 'grid' }));
+    parts.push(shape('path', { d: `M${point(left, y(value))}H${right}`, class: 'grid' }));
     if (!empty) parts.push(shape('text', { x: left - 8, y: y(value) + 4, class: 'value' },
       value ? chart.unit(value) : '0'));
   }

@@ -101,6 +101,27 @@ PEERKIT_DECL std::vector<trouble> joiner::troubles(gossip::engine_core const& en
                          .reported = since,
                          .nodes = std::string{member.record().name()}});
     });
+    engine.broken_links().for_each(now, [&](note const& link) {
+        if (link.times < gossip::detail::prober::broken_link_probes) return;
+        engine.for_each_member([&](gossip::member_view const& member) {
+            if (!member.reachable() || member.record().first_endpoint() != link.where) return;
+            found.push_back({.why = *link.why,
+                             .where = link.where,
+                             .times = link.times,
+                             .reported = link.reported,
+                             .nodes = std::string{member.record().name()}});
+        });
+    });
+    auto const add_limit = [&](gossip::detail::limit_log const& log, gossip::gossip_error why, std::string text) {
+        if (log.is_recent(now))
+            found.push_back({.why = why, .text = std::move(text), .times = log.times, .reported = log.reported});
+    };
+    add_limit(engine.table_overflows(), gossip::gossip_error::table_full,
+              "the member table is full, with " + std::to_string(engine.numbers().max_members) +
+                  " members, so live nodes are left out: raise max_members (--expect-members) on every node");
+    add_limit(engine.entry_overflows(), gossip::gossip_error::entries_full,
+              "the entries of other members exceed " + std::to_string(engine.numbers().max_entry_bytes) +
+                  " bytes, so some are missing here: raise max_entry_bytes, or publish less");
     foreign.for_each(now, [&](note const& sender) {
         bool const is_shared = *sender.why == contact_error::double_address;
         if (!is_shared && failures_.find(sender.where, now) != nullptr) return; // reported above

@@ -337,7 +337,7 @@ PEERKIT_DECL std::optional<gossip::explanation> node_core::explain(node_id const
 }
 
 PEERKIT_DECL time_point node_core::last_trouble() const noexcept {
-    return std::max({joiner_.last_failure_report(), engine_.other_networks().last_report(), engine_.last_cut_off()});
+    return std::max(joiner_.last_failure_report(), engine_.last_problem());
 }
 
 PEERKIT_DECL std::uint64_t node_core::candidates_dropped() const noexcept {

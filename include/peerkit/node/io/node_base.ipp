@@ -71,6 +71,7 @@ inline void fill_defaults(description& self, std::uint16_t gossip_port, std::vec
     copy.endpoint = m.endpoint();
     copy.in_state = now - m.since();
     copy.is_self = m.is_self();
+    copy.impairment = m.impairment();
     if (auto const rtt = m.round_trip()) copy.round_trip = rtt->smoothed;
     if (auto const heard = m.last_heard(now)) copy.heard_since = now - *heard;
     copy.path = *engine.path_to(m.short_id());

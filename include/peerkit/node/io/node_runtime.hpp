@@ -11,6 +11,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/members/health_block.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/io/datagram_transport.hpp>
@@ -167,7 +168,11 @@ private:
     void on_own_record(byte_view record) {
         auto const key = wire::record_view::peek(record);
         if (store_ && key) store_->announced(key->incarnation);
+        auto const impairment = gossip::detail::impairment_of(wire::record_view::trusted(record));
         search_.on_announcement_changed();
+        // The engine changes this by itself, and emits events only about other members.
+        if (std::exchange(own_impairment_, impairment) != impairment)
+            subscribers_.before_own_change(gossip::event_kind::member_updated);
     }
     PEERKIT_DECL void emit_event(gossip::event const& in_outbox);
     PEERKIT_DECL void dispatch_message(gossip::delivery const& delivery, byte_view payload);
@@ -179,6 +184,7 @@ private:
     }
 
     stop_state::hook ends_{stopping(), [this] { end(); }}; ///< the first, and so the last to be called
+    gossip::impairment own_impairment_{};
     std::optional<port_pair> sockets_; ///< empty in a simulation, like `datagrams_` and `connections_`
     ip_endpoint local_;
     node_timer timer_{executor()};

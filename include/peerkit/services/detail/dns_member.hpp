@@ -22,6 +22,7 @@ struct dns_member {
     ip_address address{};                 ///< where this node reaches it
     std::optional<duration> round_trip{}; ///< zero for the node itself
     description about{};                  ///< services in the critical state are omitted from responses
+    bool is_impaired = false;
 };
 
 /// The source and destination of a DNS query. Either may be unknown.

@@ -9,6 +9,7 @@
 #include <array>
 #include <iterator>
 #include <set>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
@@ -158,11 +159,12 @@ PEERKIT_DECL dns_zone::instance_list dns_zone::members_at(ip_address const& addr
 }
 
 PEERKIT_DECL void dns_zone::keep_healthiest(instance_list& instances) {
-    using enum membership::member_state;
-    bool const any_alive = std::any_of(instances.begin(), instances.end(),
-                                       [](auto const& instance) { return instance.member->state == alive; });
-    std::erase_if(instances,
-                  [&](auto const& instance) { return instance.member->state != (any_alive ? alive : suspect); });
+    auto const rank = [](detail::dns_instance const& instance) {
+        return std::pair{instance.member->state, instance.member->is_impaired};
+    };
+    std::pair best{membership::member_state::suspect, true};
+    for (detail::dns_instance const& instance : instances) best = std::min(best, rank(instance));
+    std::erase_if(instances, [&](detail::dns_instance const& instance) { return rank(instance) != best; });
 }
 
 PEERKIT_DECL void dns_zone::order_instances(std::span<detail::dns_instance> instances) {

@@ -68,12 +68,14 @@ enum class message_type : std::uint8_t {
     tunnelled = 136,     ///< a whole datagram, on a stream between a relay and a member without UDP
     seen = 137,          ///< session, frame counter and broadcast number: the highest that came from the receiver
     fragment = 138,      ///< lane, then part of a request or response; only on a stream
+    departures = 139,    ///< members that died or left; see wire/detail/departures.hpp
 };
 
 /// Flags of an `exchange_begin` message.
 namespace exchange_flags {
 inline constexpr std::uint8_t join = 1;  ///< the sender is joining
 inline constexpr std::uint8_t reply = 2; ///< this is the answer of the side that accepted the stream
+inline constexpr std::uint8_t full = 4;  ///< with `reply`: the sender's member table has no room for the receiver
 } // namespace exchange_flags
 
 /// Flags of a `dead` message.
@@ -126,7 +128,7 @@ inline constexpr std::size_t message_head = 3;
 
 namespace detail {
 
-inline constexpr message_type last_message_type = message_type::fragment;
+inline constexpr message_type last_message_type = message_type::departures;
 inline constexpr std::size_t accusation_head = 17;   // subject, incarnation, count
 inline constexpr std::size_t answer_proof_size = 28; // nonce, key id, tag
 
@@ -194,6 +196,7 @@ inline constexpr auto all_limits = [] {
         {tunnelled, 1, limits::datagram},
         {seen, 24},
         {fragment, 2},
+        {departures, 6},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;
@@ -377,7 +380,7 @@ private:
             break;
         case exchange_begin:
             next(out.flags);
-            out.flags &= exchange_flags::join | exchange_flags::reply;
+            out.flags &= exchange_flags::join | exchange_flags::reply | exchange_flags::full;
             break;
         case exchange_end: next(out.count); break;
         case digest: next(out.flags, out.count, out.nonce, out.incarnation); break;
@@ -529,7 +532,7 @@ public:
     }
     /// Writes an `exchange_begin` message. `flags` are from `exchange_flags`.
     bool exchange_begin(std::uint8_t flags) noexcept {
-        return (flags & 0xfcU) == 0 && put<message_type::exchange_begin>(flags);
+        return (flags & 0xf8U) == 0 && put<message_type::exchange_begin>(flags);
     }
     /// Writes an `exchange_end` message. `count` is the number of records in the exchange.
     bool exchange_end(std::uint32_t count) noexcept { return put<message_type::exchange_end>(count); }

@@ -32,9 +32,8 @@ struct record_layout {
     static constexpr std::size_t block_head = 3;          ///< size of type and length in front of a block
     static constexpr std::uint8_t run_block = 1;          ///< type of the block for the present run
     static constexpr std::size_t run_size = 2 + 32;       ///< size of that block: two versions and a key
-    static constexpr std::uint8_t successor_block = 2;  ///< type of the block with the node that replaces a revoked one
-    static constexpr std::uint8_t overloaded_block = 5; ///< type of the empty block of a node whose timers are late
-    static constexpr std::size_t signature_size = 64;   ///< size of the signature at the end
+    static constexpr std::uint8_t successor_block = 2; ///< type of the block with the node that replaces a revoked one
+    static constexpr std::size_t signature_size = 64;  ///< size of the signature at the end
     /// The size of a record with a name of one character and nothing else.
     static constexpr std::size_t min_size = name + 2 + 1 + 5 + signature_size;
 };

@@ -504,17 +504,19 @@ TEST_CASE("verdicts reached alone are never sent, and a packet withdraws them") 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that has refuted a confirmed suspicion gets longer for the next one") {
+TEST_CASE("a member gets longer to refute only if it has announced an outage of its own") {
     scripted_cluster s{6};
     puppet& flaky = *s.members[2];
-    std::vector<short_id> accusers{short_id{1000}, short_id{1001}, short_id{1002}, short_id{1003}};
-    bool is_damped = true;
-    SUBCASE("confirmed") {}
-    SUBCASE("a single accuser") {
-        accusers.resize(1);
-        is_damped = false;
-    }
+    std::vector const accusers{short_id{1000}, short_id{1001}, short_id{1002}, short_id{1003}};
     s.accuse(*s.members[0], message_type::suspect, flaky, 1, accusers);
+    bool is_damped = false;
+    SUBCASE("it was only accused") {}
+    SUBCASE("it announces the outage") {
+        auto const block =
+            gossip::detail::health_block{.outages = 1, .last_outage_ms = 2000, .penalty_ms = 4000}.encode();
+        flaky.more_blocks.assign(block.begin(), block.end());
+        is_damped = true;
+    }
     s.deliver(flaky, [&](auto& packet) { packet.announce(flaky.record(2)); });
     s.ignores_pings.insert(&flaky);
     s.accuse(*s.members[0], message_type::dead, flaky, 2);

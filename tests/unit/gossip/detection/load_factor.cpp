@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 
 using namespace peerkit;
@@ -32,20 +33,28 @@ TEST_CASE("isolated pauses stretch nothing, however long they are") {
     for (int i = 0; i < 5; ++i) {
         node.stall(1h);
         CHECK(node.load.value() == 1);
-        CHECK_FALSE(node.load.is_overloaded(node.now));
         node.wait(11s);
     }
 }
 
-TEST_CASE("repeated delays raise the factor only until the timers absorb them") {
+TEST_CASE("stalls stretch nothing if the node keeps up between them") {
     loaded_node node;
     for (int i = 0; i < 50; ++i) {
-        node.stall(800ms);
+        node.stall(2700ms);
+        node.wait(300ms);
+    }
+    CHECK(node.load.value() == 1);
+}
+
+TEST_CASE("saturation raises the factor only until the timers absorb it") {
+    loaded_node node;
+    for (int i = 0; i < 50; ++i) {
+        node.stall(400ms);
+        node.stall(400ms);
         node.wait(2s);
     }
     CHECK(node.load.value() == 4);
     CHECK(node.load.stretch(1s) == 4s);
-    CHECK(node.load.is_overloaded(node.now));
 }
 
 TEST_CASE("a saturated node reaches the limit, and then halves the factor every ten periods") {
@@ -56,7 +65,6 @@ TEST_CASE("a saturated node reaches the limit, and then halves the factor every 
         node.wait(10s);
     }
     CHECK(node.load.next() == never);
-    CHECK_FALSE(node.load.is_overloaded(node.now));
 }
 
 TEST_CASE("a limit of 1 disables stretching") {
@@ -66,17 +74,51 @@ TEST_CASE("a limit of 1 disables stretching") {
     CHECK(node.load.value() == 1);
 }
 
-TEST_CASE("it takes three slow members to raise the factor, at most once per period") {
+TEST_CASE("slow members raise the factor only during a mass join, and only three together") {
     loaded_node node;
-    for (std::uint64_t i = 0; i < 100; ++i) {
-        node.slow(1 + i % 2);
+    auto const grow = [&](std::size_t count) {
+        for (std::size_t i = 0; i <= count; ++i) node.load.on_join(10 + i, node.now, node.tuning);
+    };
+    for (std::uint64_t member = 1; member < 100; ++member) node.slow(member);
+    grow(gossip::detail::load_factor::mass_join_size - 1);
+    node.slow(100);
+    CHECK(node.load.value() == 1);
+
+    node.wait(3min);
+    grow(gossip::detail::load_factor::mass_join_size);
+    for (std::uint64_t i = 0; i < 100; ++i) node.slow(1 + i % 2);
+    CHECK(node.load.value() == 1);
+    node.slow(3);
+    CHECK(node.load.value() == 16);
+
+    for (std::uint64_t member = 1; member < 170; ++member) {
         node.wait(1s);
+        node.slow(member);
     }
     CHECK(node.load.value() == 1);
-    for (std::uint64_t member = 3; member < 100; ++member) node.slow(member);
-    CHECK(node.load.value() == 2);
-    CHECK_FALSE(node.load.is_overloaded(node.now));
-    node.wait(1min);
-    node.slow(1);
-    CHECK(node.load.value() == 1);
+}
+
+TEST_CASE("silent members count as slow only at the onset of a mass join") {
+    for (duration const delay : {25s, 35s}) {
+        loaded_node node;
+        for (std::size_t members = 1; members < 100; ++members) node.load.on_join(members, node.now, node.tuning);
+        node.wait(delay);
+        node.load.on_join(100, node.now, node.tuning);
+        for (std::uint64_t member = 1; member < 90; ++member)
+            node.load.on_silent_member(short_id{member}, node.now, node.tuning);
+        CHECK(node.load.value() == (delay == 25s ? 16 : 1));
+    }
+}
+
+TEST_CASE("a mass join without slow members ends twenty periods after the last newcomer") {
+    loaded_node node;
+    for (std::size_t members = 1; members < 100; ++members) node.load.on_join(members, node.now, node.tuning);
+    CHECK(node.load.is_mass_join(node.now + 19s));
+    CHECK_FALSE(node.load.is_mass_join(node.now + 20s));
+}
+
+TEST_CASE("churn that leaves the cluster's size unchanged is no mass join") {
+    loaded_node node;
+    for (std::size_t i = 0; i < 1000; ++i) node.load.on_join(50 + i % 5, node.now += 10ms, node.tuning);
+    CHECK_FALSE(node.load.is_mass_join(node.now));
 }

@@ -74,7 +74,8 @@ TEST_CASE("each reason has its own limit, and each requester a share of the witn
           probe_list::max_witness_probes - 3 * probe_list::max_per_requester);
     list.keep_only_indirect();
     CHECK(list.size() == 3);
-    list.clear();
+    while (list.size() != 0) list.remove(0);
+    list.update_deadline();
     CHECK(list.next() == never);
     CHECK(list.can_add(probe_reason::indirect, short_id{1}));
 }

@@ -616,7 +616,7 @@ TEST_CASE("concurrent indirect probes are limited by max_relays") {
     CHECK(s.refused(gossip_error::too_many_relays) == 7);
 }
 
-TEST_CASE("a node that was paused during a probe accuses nobody and extends its suspicion timeouts") {
+TEST_CASE("a node that was paused during a probe resumes it, and extends its suspicion timeouts") {
     probing s;
     puppet& probed = s.add_member(1);
     puppet& accused = s.add_member(2);
@@ -630,7 +630,8 @@ TEST_CASE("a node that was paused during a probe accuses nobody and extends its 
     CHECK(s.state_of(accused) == member_state::suspect);
     s.forget();
     s.advance(900ms);
-    CHECK(s.sent_count(message_type::indirect_ping) == 0);
+    CHECK(s.sent_count(message_type::indirect_ping) != 0);
+    CHECK(s.state_of(probed) == member_state::alive);
     CHECK(s.state_of(accused) == member_state::suspect);
 }
 

@@ -71,6 +71,26 @@ TEST_CASE("an accusation against a past or future incarnation is not refuted") {
     CHECK(s->counters().refutations == 0);
 }
 
+TEST_CASE("a departure that has outlived its record reaches the running member, which continues above it") {
+    using message = wire::detail::departures_view;
+    stage s{quiet(), 10};
+    puppet& reporter = s.add_member(1);
+    puppet& restarted = s.add_member(2);
+    auto const report = [&](short_id subject, std::uint64_t incarnation) {
+        std::array const departed{wire::detail::departed_member{subject, incarnation}};
+        s.deliver(reporter, [&](auto& packet) { message::write(packet, message::kind::news, {}, departed); });
+    };
+    report(s->id().short_id(), limits::last_incarnation - 2);
+    CHECK(s->incarnation() == 10);
+    report(s->id().short_id(), 500);
+    CHECK(s->incarnation() == 501);
+
+    report(restarted.key(), 500);
+    CHECK(s.sent_count(message_type::departures) == 1);
+    CHECK(s.state_of(restarted) == membership::member_state::suspect);
+    CHECK(s.fault == "");
+}
+
 TEST_CASE("refutations are rate limited during a flood of accusations, and resume afterwards") {
     stage s{quiet(), 10};
     puppet& a = s.add_member(1);

@@ -63,7 +63,9 @@ TEST_CASE("gossip rounds for an update are one gossip interval apart, and stop w
 }
 
 TEST_CASE("behaviour 35: no datagram exceeds the size limit, however many updates are pending") {
-    stage s{quiet()};
+    auto tuning = quiet();
+    tuning.max_load_factor = 1; // this many joins and suspicions would slow down gossip
+    stage s{tuning};
     for (std::uint64_t i = 1; i <= 60; ++i) {
         puppet& p = s.add(i);
         p.self.version = std::string(i % 31, 'v');

@@ -323,10 +323,12 @@ TEST_CASE("forged, stale, unattributable and malformed broadcasts are rejected a
         tell(s, liar, good, 49);
         CHECK(s.refused(gossip_error::stale) == 1);
     }
-    SUBCASE("from an earlier session of its origin") {
-        tell(s, liar, spoken(origin, 1, text("new"), 9), 50);
+    SUBCASE("from a session of its origin that is too old to be remembered") {
+        for (std::uint64_t session = 9; session > 9 - gossip::message_windows::max_sessions; --session)
+            tell(s, liar, spoken(origin, 1, text("new"), session), 50);
+        CHECK(s.delivered.size() == gossip::message_windows::max_sessions);
         s.delivered.clear();
-        tell(s, liar, spoken(origin, 2, text("old"), 8), 50);
+        tell(s, liar, spoken(origin, 2, text("old"), 1), 50);
         CHECK(s.refused(gossip_error::stale) == 1);
     }
     SUBCASE("from an unknown origin, whose record is then requested") {

@@ -22,16 +22,16 @@ message_windows few(std::size_t capacity = 4) { return {capacity, seconds{60}, 1
 TEST_CASE("a sequence is fresh exactly once, whatever the order, and each one that stays away is lost") {
     seeded_rng rng{3};
     for (int round = 0; round < 50; ++round) {
-        message_window window;
+        message_window window{1};
         std::set<std::uint64_t> received{1};
-        window.mark(1, 1, start);
+        window.mark(1, start);
         for (std::size_t i = 0; i < message_window::most_gaps; ++i) {
             std::uint64_t const jump = (rng() & 63U) == 0 ? uniform(rng, std::uint64_t{6000}) : 0;
             std::uint64_t const top = *received.rbegin() + 3 + jump;
             std::uint64_t const sequence = 1 + top - std::min(top, uniform(rng, std::uint64_t{300}));
-            REQUIRE(window.fresh(1, sequence) == received.insert(sequence).second);
-            window.mark(1, sequence, start);
-            REQUIRE_FALSE(window.fresh(1, sequence));
+            REQUIRE(window.fresh(sequence) == received.insert(sequence).second);
+            window.mark(sequence, start);
+            REQUIRE_FALSE(window.fresh(sequence));
         }
         CHECK(window.take_lost() == 0);
         window.give_up(start);
@@ -40,62 +40,58 @@ TEST_CASE("a sequence is fresh exactly once, whatever the order, and each one th
 }
 
 TEST_CASE("a gap is lost and not fresh any more once it is given up") {
-    message_window window;
-    window.mark(1, 10, start);
-    window.mark(1, 15, start + seconds{1});
-    window.mark(1, 20, start + seconds{2});
+    message_window window{1};
+    window.mark(10, start);
+    window.mark(15, start + seconds{1});
+    window.mark(20, start + seconds{2});
     CHECK(window.oldest_gap() == start);
     SUBCASE("for its age") {
         window.give_up(start + seconds{1});
         CHECK(window.take_lost() == 4); // those below 10 may be older than this node
-        CHECK(window.fresh(1, 16));
-    }
-    SUBCASE("for a newer session") {
-        window.mark(2, 1, start + seconds{3});
-        CHECK(window.take_lost() == 8);
+        CHECK(window.fresh(16));
     }
     SUBCASE("for too many newer gaps") {
-        for (std::uint64_t i = 1; i < message_window::most_gaps; ++i) window.mark(1, 20 + 2 * i, start + seconds{3});
+        for (std::uint64_t i = 1; i < message_window::most_gaps; ++i) window.mark(20 + 2 * i, start + seconds{3});
         CHECK(window.take_lost() == 4);
     }
-    CHECK_FALSE(window.fresh(1, 11));
+    CHECK_FALSE(window.fresh(11));
     CHECK(window.take_lost() == 0);
 }
 
 TEST_CASE("a broadcast that is withheld from the application is lost only if an earlier one was delivered") {
-    message_window window;
-    window.mark(1, 1, start, false);
-    window.mark(1, 2, start);
+    message_window window{1};
+    window.mark(1, start, false);
+    window.mark(2, start);
     CHECK(window.take_lost() == 0);
-    window.mark(1, 3, start, false);
+    window.mark(3, start, false);
     CHECK(window.take_lost() == 1);
 }
 
 TEST_CASE("what was sent before a broadcast that is older than this node is not fresh, and not lost") {
-    message_window window;
-    window.mark(1, 20, start);
-    window.mark(1, 10, start, false);
-    CHECK_FALSE(window.fresh(1, 9));
-    CHECK(window.fresh(1, 11));
+    message_window window{1};
+    window.mark(20, start);
+    window.mark(10, start, false);
+    CHECK_FALSE(window.fresh(9));
+    CHECK(window.fresh(11));
     CHECK(window.take_lost() == 0);
 }
 
 TEST_CASE("each awaited broadcast is delivered or lost once, whenever the tallies arrive") {
     seeded_rng rng{4};
     for (int round = 0; round < 500; ++round) {
-        message_window window;
+        message_window window{1};
         std::uint64_t const first = 1 + uniform(rng, std::uint64_t{20});
         std::uint64_t delivered = 0;
         for (std::uint64_t last = first; last < 60; ++last) {
             std::uint64_t const sequence = first + uniform(rng, last - first + 1);
-            if (rng() % 3 == 0 && window.fresh(1, sequence)) {
-                window.mark(1, sequence, start);
+            if (rng() % 3 == 0 && window.fresh(sequence)) {
+                window.mark(sequence, start);
                 ++delivered;
             }
-            if (rng() % 20 == 0) window.await(1, first, last, start);
+            if (rng() % 20 == 0) window.await(first, last, start);
             if (rng() % 10 == 0) window.give_up(start);
         }
-        window.await(1, first, 60, start);
+        window.await(first, 60, start);
         window.give_up(start);
         REQUIRE(delivered + window.take_lost() == 61 - first);
     }
@@ -117,21 +113,29 @@ TEST_CASE("broadcasts that were received before their origin was evicted are not
     CHECK(lost == 1); // the third
 }
 
-TEST_CASE("a new session begins a new window, and the old one is over") {
-    message_window window;
-    window.mark(5, 100, start);
-    CHECK_FALSE(window.fresh(5, 100));
-    CHECK(window.fresh(6, 1));
-    CHECK_FALSE(window.fresh(4, 1000));
-    window.mark(6, 1, start);
-    CHECK(window.fresh(6, 100));
-    CHECK_FALSE(window.fresh(5, 101));
+TEST_CASE("an origin's earlier sessions stay open, until there are too many") {
+    constexpr short_id origin{1};
     message_windows all = few();
-    REQUIRE(all.take(short_id{1}, start));
-    all.mark(short_id{1}, 6, 1, start);
-    CHECK(all.stale(short_id{1}, 5));
-    CHECK_FALSE(all.stale(short_id{1}, 6));
+    REQUIRE(all.take(origin, start));
+    all.mark(origin, 5, 100, start);
+    all.mark(origin, 5, 103, start);
+    all.mark(origin, 6, 1, start);
+    CHECK_FALSE(all.fresh(origin, 5, 100));
+    CHECK(all.fresh(origin, 5, 101));
+    CHECK(all.fresh(origin, 6, 100));
+    CHECK(all.fresh(origin, 4, 1));
+    CHECK_FALSE(all.stale(origin, 5));
+
+    for (std::uint64_t session = 7; session < 6 + message_windows::max_sessions; ++session)
+        all.mark(origin, session, 1, start);
+    CHECK(all.stale(origin, 5));
+    CHECK_FALSE(all.stale(origin, 6));
     CHECK_FALSE(all.stale(short_id{2}, 5));
+    CHECK_FALSE(all.fresh(origin, 5, 101));
+    CHECK(all.missing({origin, 5, 102, 3, false}) == 0);
+    std::uint64_t lost = 0;
+    all.give_up(start - seconds{1}, [&](short_id, std::uint64_t count) { lost += count; });
+    CHECK(lost == 2);
 }
 
 TEST_CASE("of an offer exactly what was not heard is missing") {
@@ -143,7 +147,7 @@ TEST_CASE("of an offer exactly what was not heard is missing") {
     all.mark(short_id{1}, 9, 68, start);
     CHECK(all.missing(offered) == (~std::uint64_t{0} ^ 5U));
     CHECK(all.missing({short_id{1}, 9, 70, 5, false}) == 0);
-    CHECK(all.missing({short_id{1}, 8, 70, 5, false}) == 0);
+    CHECK(all.missing({short_id{1}, 8, 70, 5, false}) == 5);
     CHECK(all.missing({short_id{1}, 10, 70, 5, false}) == 5);
     CHECK(all.missing({short_id{1}, 9, 400, 1, false}) == 1);
 }

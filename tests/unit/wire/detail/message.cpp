@@ -251,7 +251,7 @@ TEST_CASE("nothing is written that a receiver would refuse") {
     CHECK_FALSE(out.want(short_id{1}, limits::incarnation));
     CHECK_FALSE(out.check(1, short_id{1}, limits::incarnation));
     CHECK_FALSE(out.heartbeat(limits::incarnation));
-    CHECK_FALSE(out.exchange_begin(4));
+    CHECK_FALSE(out.exchange_begin(8));
     CHECK_FALSE(out.observed({}));
     CHECK_FALSE(out.observed({ip_address::v4(192, 0, 2, 7), 0}));
     CHECK_FALSE(out.announce(bytes(wire::record_layout::min_size - 1)));
@@ -400,7 +400,7 @@ TEST_CASE("flags that a later version adds to an exchange are not read") {
     for (int flags = 0; flags < 256; ++flags) {
         auto const read = read_all(one(16, 1, flags));
         REQUIRE(read.size() == 1);
-        CHECK(read[0].flags == (flags & 3));
+        CHECK(read[0].flags == (flags & 7));
     }
 }
 
@@ -449,7 +449,7 @@ TEST_CASE("reserved message types are refused, unknown types from 128 on are pas
                            type == 48 || type == 49;
         if (!known) check_refused(joined({one(3, 8), one(type, 5)}), wire_error::unknown_message, 11);
     }
-    for (int type = 139; type < 256; ++type) {
+    for (int type = 140; type < 256; ++type) {
         bytes const plain = joined({one(type, 0), one(3, 8), one(type, 300)});
         auto const packet = packet_view::parse(plain);
         REQUIRE(packet);
@@ -488,11 +488,11 @@ bool is_known_part(byte_view written, byte_view packet) {
     for (byte_reader theirs{packet}; theirs.remaining() != 0;) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
-        if (type > 138) continue;
+        if (type > 139) continue;
         if (ours.u8() != type) return false;
         byte_view const known = ours.bytes(ours.u16());
         bytes begins(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(std::min(known.size(), whole.size())));
-        if (type == 16) begins[0] &= std::byte{3};
+        if (type == 16) begins[0] &= std::byte{7};
         if (!ours || !equal(known, begins)) return false;
     }
     return ours.remaining() == 0;
@@ -575,6 +575,7 @@ TEST_CASE("an accepted packet written again is what is known of it, byte for byt
             case message_type::ping_me:
             case message_type::tunnelled:
             case message_type::seen:
+            case message_type::departures:
             case message_type::fragment:
             case message_type::timestamp:
             case message_type::arrived: {

@@ -39,7 +39,7 @@ TEST_CASE("updates are piggybacked only on the first ping of a periodic probe") 
         puppet& newcomer = s.add_member(2); // queues an update
         s.forget();
         s.r.reason = periodic ? probe_reason::periodic : probe_reason::extra;
-        s.use([&](auto& node) { prober::take_step(node, s.r, s.r.probe.due(node.now())); });
+        s.use([&](auto& node) { node.prober().take_step(node, s.r, s.r.probe.due(node.now())); });
         auto const sent = s.sent_to(*s.subject);
         REQUIRE(sent.size() == 1);
         CHECK(sent[0].find(message_type::ping) != nullptr);
@@ -51,7 +51,7 @@ TEST_CASE("helpers are asked for an indirect ping of the subject") {
     one_probe s;
     puppet& helper = s.add_member(2);
     s.forget();
-    s.use([&](auto& node) { prober::take_step(node, s.r, probe_step::ask); });
+    s.use([&](auto& node) { node.prober().take_step(node, s.r, probe_step::ask); });
     auto const sent = s.sent_to(helper);
     REQUIRE(sent.size() == 1);
     CHECK(sent[0].find(message_type::indirect_ping, s.subject->key()) != nullptr);
