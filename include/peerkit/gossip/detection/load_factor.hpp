@@ -26,7 +26,7 @@ namespace gossip::detail {
 ///
 /// Slow members have no effect, except during a mass join. A fair scheduler then starves the nodes that are verifying
 /// the newcomers, while those that cause the load see no late timers, and doubling would react only after they had all
-/// accused each other. So three slow members set the factor to its maximum at once.
+/// accused each other. So three slow members raise the factor almost to its limit at once.
 class load_factor {
 public:
     static constexpr int hold_periods = 10;
@@ -77,7 +77,8 @@ public:
         std::rotate(slow_.data(), known, known + 1);
         slow_.front() = {member, now};
         if (slow_.back().at < now - stretch(hold(tuning))) return;
-        hold_at(tuning.max_load_factor, now, tuning);
+        // Three quarters of the default limit still let a healthy node detect a failure within a minute.
+        hold_at(std::max(value_, (3U * tuning.max_load_factor + 3U) / 4U), now, tuning);
         mass_join_until_ = mass_join_limit_;
     }
     /// Handles a member that has failed a probe or become a suspect. It may have crashed, so it counts as slow only

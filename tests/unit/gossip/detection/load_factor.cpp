@@ -89,7 +89,7 @@ TEST_CASE("slow members raise the factor only during a mass join, and only three
     for (std::uint64_t i = 0; i < 100; ++i) node.slow(1 + i % 2);
     CHECK(node.load.value() == 1);
     node.slow(3);
-    CHECK(node.load.value() == 16);
+    CHECK(node.load.value() == 12);
 
     for (std::uint64_t member = 1; member < 170; ++member) {
         node.wait(1s);
@@ -106,7 +106,19 @@ TEST_CASE("silent members count as slow only at the onset of a mass join") {
         node.load.on_join(100, node.now, node.tuning);
         for (std::uint64_t member = 1; member < 90; ++member)
             node.load.on_silent_member(short_id{member}, node.now, node.tuning);
-        CHECK(node.load.value() == (delay == 25s ? 16 : 1));
+        CHECK(node.load.value() == (delay == 25s ? 12 : 1));
+    }
+}
+
+TEST_CASE("a closed port takes back a factor that only silent members have raised") {
+    for (bool const has_slow_member : {false, true}) {
+        loaded_node node;
+        for (std::size_t members = 1; members < 100; ++members) node.load.on_join(members, node.now, node.tuning);
+        for (std::uint64_t member = 1; member < 9; ++member)
+            node.load.on_silent_member(short_id{member}, node.now, node.tuning);
+        if (has_slow_member) node.slow(50);
+        node.load.on_crash(node.now, node.tuning);
+        CHECK(node.load.value() == (has_slow_member ? 12 : 1));
     }
 }
 
