@@ -119,6 +119,22 @@ TEST_CASE("crashes right after a mass join are not mistaken for overload") {
     }
 }
 
+TEST_CASE("two nodes that never run at the same time detect the failure of the third") {
+    for (duration offset = 4s; offset <= 6s; offset += 100ms) {
+        gray_cluster world{3};
+        for (node_index const i : {0U, 1U}) {
+            peerkit::sim::detail::alternate(world, 10s, 4min, [&world, i](auto) { world.pause_for(i, 5s); });
+            world.run_for(offset);
+        }
+        world.run_for(2min);
+        world.power_off(2);
+        auto const is_dead_at = [&](node_index i) {
+            return world[i].find(world.id_of(2))->state == member_state::dead;
+        };
+        CHECK(world.run_until([&] { return is_dead_at(0) && is_dead_at(1); }, 90s));
+    }
+}
+
 TEST_CASE("both ends of a broken link name each other, and nobody is suspected") {
     gray_cluster world{3};
     world.net().cut(0, 2);

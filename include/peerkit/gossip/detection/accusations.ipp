@@ -159,7 +159,11 @@ PEERKIT_DECL void accusations::expire_accusations(context node) {
         } else {
             // If no witness responded at all, the fault is probably in this node's own network.
             if (!pending.answered()) ++node.counters().probes_unsure;
+            // Once isolated it needs none, and a node that stalls may not run long enough for another probe.
+            bool const needs_no_witness = !pending.answered() && node.self().is_isolated();
+            slot const subject = node.table().find(pending.subject());
             drop(pending.subject());
+            if (needs_no_witness) accuse(node, subject);
         }
     }
     update_deadline(node);
