@@ -399,6 +399,7 @@ TEST_CASE("a node probes one member per period, changes target every four, and f
 
 TEST_CASE("a locally unhealthy node ignores checks and accuses nobody") {
     scripted_cluster s{30};
+    s.run_for(10s); // until silent members no longer suggest an overloaded mass join
     s.ignores_pings.insert(s.members.begin(), s.members.end());
     s.reports_heard.insert(s.members.begin(), s.members.end());
     s.run_for(11s);
