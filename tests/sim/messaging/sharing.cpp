@@ -43,7 +43,7 @@ public:
         constexpr std::size_t header = peerkit::limits::entry_value - net::shared_map::most_value;
         bool const writes_entry = value || map_.get(key);
         auto const outcome = value ? map_.set(key, *value) : map_.erase(key);
-        recorder.record("m/" + key, header + (value ? value->size() : 1), outcome, map_.get(key) == value);
+        recorder.record("m/" + key, header + (value ? value->size() : 0), outcome, map_.get(key) == value);
         if (!outcome || !writes_entry) return;
         see(key, value);
         if (auto const entry = node_.get(node_.id(), "m/" + key)) written_[key] = timestamp_of(*entry);

@@ -34,13 +34,12 @@ namespace node::detail {
 /// A last-writer-wins map on top of member entries. The value of KEY is stored in some member's entry NAME/KEY, and
 /// each participant advertises itself with the empty entry NAME. The later timestamp wins, then the higher node id.
 ///
-/// Each value converges on one owner among the live members that store it: its writer, or else the highest id. The
-/// others erase their entries. A value without a live owner is an orphan. Participants with spare capacity take turns
-/// to adopt it, in rendezvous hashing order, and it is reported as *unkept* if every turn passes without an adoption.
+/// Each value converges on one owner: of the live members that store it, the one with the highest id. The others erase
+/// their entries. A value without a live owner is an orphan. Participants with spare capacity take turns to adopt it,
+/// in rendezvous hashing order, and it is reported as *unkept* if every turn passes without an adoption.
 class shared_values {
 public:
-    /// The bytes before the value in an entry: the timestamp, and a flag that is 0 for a tombstone. A writer marks its
-    /// original with the flag 2, or with that byte after a tombstone. Release 0.4 ignores both marks.
+    /// The bytes before the value in an entry: the timestamp, and a flag that is 0 for a tombstone.
     static constexpr std::size_t header_size = 9;
     static constexpr duration turn_length = std::chrono::seconds{5};
 
@@ -158,7 +157,7 @@ public:
             rendezvous const adopters = eligible_adopters(key, users);
             auto const eligible = adopters.of(key, turns_elapsed + 1);
             if (std::ranges::find(eligible, node_.id()) != eligible.end())
-                (void)write(key, values_.at(key), false); // fails if the quota has run out, which the next call sees
+                (void)write(key, values_.at(key)); // fails if the quota has run out, which the next call sees
             else if (turns_elapsed >= adopters.size() && !std::exchange(at->second.unkept, true))
                 unkept.push_back(key);
         }
@@ -169,13 +168,11 @@ private:
     /// How long tombstones are kept, for members that missed the erasure and still have an older value.
     static constexpr std::chrono::microseconds tombstone_ttl = std::chrono::hours{24};
     static constexpr std::size_t max_deferred_erasures = 1024;
-    static constexpr std::byte original_mark{2};
 
     struct versioned_value {
         std::uint64_t timestamp = 0;        ///< microseconds since 1970
         std::optional<std::string> value{}; ///< empty for a tombstone
         std::set<node_id> owners{};         ///< every member that has stored it; the highest id breaks ties
-        bool is_original = false;           ///< of one entry: its owner wrote it, rather than adopted it
 
         [[nodiscard]] bool is_copy_of(versioned_value const& other) const {
             return timestamp == other.timestamp && value == other.value;
@@ -204,22 +201,20 @@ private:
     [[nodiscard]] result<void> write_local(std::string_view key, std::optional<std::string> value) {
         std::string const owned_key{key};
         versioned_value const version{next_timestamp(key), std::move(value)};
-        auto written = write(owned_key, version, true);
+        auto written = write(owned_key, version);
         if (!written && written.error() == gossip::gossip_error::too_many_entries) {
             purge_tombstones();
-            written = write(owned_key, version, true);
+            written = write(owned_key, version);
         }
         if (!written) return written;
         unseen_.erase(owned_key);
         std::erase_if(deferred_erasures_, [&](auto const& erasure) { return erasure.first == key; });
         return {};
     }
-    [[nodiscard]] result<void> write(std::string const& key, versioned_value version, bool is_original) {
+    [[nodiscard]] result<void> write(std::string const& key, versioned_value version) {
         std::vector<std::byte> bytes(header_size);
         store_big(bytes.data(), version.timestamp);
         bytes.back() = std::byte{version.value.has_value()};
-        if (is_original && !version.value) bytes.emplace_back();
-        if (is_original) bytes.back() = original_mark;
         if (version.value) bytes.insert(bytes.end(), as_bytes(*version.value).begin(), as_bytes(*version.value).end());
         if (auto const written = node_.put(prefix_ + key, bytes); !written) return written;
         version.owners.insert(node_.id());
@@ -232,7 +227,6 @@ private:
         if (!bytes || bytes->size() < header_size) return std::nullopt;
         versioned_value found{load_big<std::uint64_t>(bytes->data()), std::nullopt, {owner}};
         if (bytes->at(header_size - 1) != std::byte{}) found.value = as_text(byte_view{*bytes}.subspan(header_size));
-        found.is_original = (found.value ? bytes->at(header_size - 1) : bytes->back()) == original_mark;
         return found;
     }
 
@@ -251,21 +245,18 @@ private:
     [[nodiscard]] bool apply_deferred_erasure(std::string const& key, std::uint64_t value_timestamp) {
         std::uint64_t timestamp = 0;
         for (auto const& [erased, when] : deferred_erasures_) timestamp = erased == key ? when : timestamp;
-        return timestamp > value_timestamp && write(key, {timestamp, std::nullopt}, true);
+        return timestamp > value_timestamp && write(key, {timestamp, std::nullopt});
     }
 
     /// Erases this node's entry for a key unless this node is the owner, and updates the key's orphan status.
     void reconcile(std::string const& key, time_point orphan_since) {
         merge(node_.id(), key); // an entry from before a restart may have come back
         versioned_value const& current = values_.at(key);
-        std::optional<node_id> owner;
-        for (node_id const& id : current.owners) {
+        auto const owner = std::find_if(current.owners.rbegin(), current.owners.rend(), [&](node_id const& id) {
             auto const copy = node_.is_live(id) ? read(id, key) : std::nullopt;
-            if (!copy || !copy->is_copy_of(current)) continue;
-            owner = id;
-            if (copy->is_original) break;
-        }
-        bool const has_owner = owner.has_value();
+            return copy && copy->is_copy_of(current);
+        });
+        bool const has_owner = owner != current.owners.rend();
         if ((!has_owner || *owner != node_.id()) && read(node_.id(), key)) node_.erase(prefix_ + key);
         if (has_owner || is_expired(current))
             orphans_.erase(key);
