@@ -67,8 +67,8 @@ PEERKIT_DECL void own_record::refute(context node, short_id accuser) {
     node.notify(event_kind::self_refuted, cause::accused, node.self().own_slot(), accuser);
 }
 
-/// Every member verifies each announcement, so a fault that affects them all must not make them all announce it. They
-/// spread their announcements over some periods, and stop once so many are impaired that nobody could avoid them.
+/// Every member verifies each announcement, so a cluster-wide fault could cause a thundering herd. Announcements are
+/// therefore jittered, and stop once the number of impaired members reaches a limit.
 PEERKIT_DECL void own_record::update_health(context node) {
     health_block const health = node.self().diagnosis();
     // A new record would revive a node that cannot hear.
