@@ -11,6 +11,7 @@
 
 #include <asio/awaitable.hpp>
 #include <asio/bind_cancellation_slot.hpp>
+#include <asio/post.hpp>
 #include <asio/use_awaitable.hpp>
 #include <doctest/doctest.h>
 
@@ -86,16 +87,27 @@ TEST_CASE("map calls stay within their allocation budget") {
 TEST_CASE("publishing stays within its allocation budget") {
     lone_node s;
     auto topics = net::pubsub::open(s.self).value();
-    auto const subscribed = topics.subscribe("t", [](peerkit::data::topic_message const&) {}).value();
+    int undelivered = 0;
+    auto const subscribed = topics.subscribe("t", [&](peerkit::data::topic_message const&) { --undelivered; }).value();
+    char const* topic = "unheard";
+    operation const publish_with_token = [&]() -> asio::awaitable<bool> {
+        auto token = asio::bind_cancellation_slot(asio::cancellation_slot{}, asio::use_awaitable);
+        co_return (co_await topics.publish(topic, "v", 1min, std::move(token))).has_value();
+    };
+    // Waiting for each message keeps the machine's speed from deciding how many share a batch.
+    operation const deliver = [&]() -> asio::awaitable<bool> {
+        undelivered = 1;
+        bool const is_queued = co_await publish_with_token();
+        while (is_queued && undelivered != 0) co_await asio::post(s.loop, asio::use_awaitable);
+        co_return is_queued;
+    };
     operation const publish = [&]() -> asio::awaitable<bool> {
         co_return (co_await topics.publish("t", "v", 1min)).has_value();
     };
-    operation const publish_with_token = [&]() -> asio::awaitable<bool> {
-        auto token = asio::bind_cancellation_slot(asio::cancellation_slot{}, asio::use_awaitable);
-        co_return (co_await topics.publish("t", "v", 1min, std::move(token))).has_value();
-    };
+    CHECK(s.allocations_per(publish_with_token) <= 4);
+    topic = "t";
+    CHECK(s.allocations_per(deliver) <= 22);
     CHECK(s.allocations_per(publish) <= 1);
-    CHECK(s.allocations_per(publish_with_token) <= 18); // 4 if the machine is fast enough to batch messages
 }
 
 TEST_CASE("a stream's writes and reads stay within their allocation budget") {
