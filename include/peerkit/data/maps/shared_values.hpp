@@ -34,9 +34,11 @@ namespace node::detail {
 /// A last-writer-wins map on top of member entries. The value of KEY is stored in some member's entry NAME/KEY, and
 /// each participant advertises itself with the empty entry NAME. The later timestamp wins, then the higher node id.
 ///
-/// Each value converges on one owner: of the live members that store it, the one with the highest id. The others erase
-/// their entries. A value without a live owner is an orphan. Participants with spare capacity take turns to adopt it,
-/// in rendezvous hashing order, and it is reported as *unkept* if every turn passes without an adoption.
+/// A value without a live owner is an orphan. Participants with spare capacity take turns to adopt it, in rendezvous
+/// hashing order, and it is reported as *unkept* if every turn passes without an adoption.
+///
+/// Each value converges on one owner, preferably its writer. Entries do not show who that is, so live members that
+/// store the same value outwait each other: each erases its entry once its `patience` has run out.
 class shared_values {
 public:
     /// The bytes before the value in an entry: the timestamp, and a flag that is 0 for a tombstone.
@@ -128,7 +130,7 @@ public:
         if (event.kind == entry_changed) recent_writers_.insert(event.subject);
         if (event.kind == entry_changed || event.kind == entry_erased)
             return on_entry(event.subject, event.key.view(), now);
-        if (event.kind <= member_removed) reconcile_keys_of({event.subject}, now);
+        if (event.kind <= member_removed) reconcile_keys_of({event.subject}, now, {});
     }
     /// Handles a changed or erased entry.
     void on_entry(node_id const& owner, std::string_view entry, time_point now) {
@@ -136,14 +138,18 @@ public:
         std::string const key{entry.substr(prefix_.size())};
         merge(owner, key);
         // Delay adoption by one turn: a live member's entry with the same or a newer value may still be in flight.
-        if (values_.contains(key)) reconcile(key, now + turn_length);
+        if (values_.contains(key)) reconcile(key, now, turn_length);
     }
 
     /// Whether the host should call `adopt_orphans`, about once per second.
-    [[nodiscard]] bool may_have_orphans() const noexcept { return !orphans_.empty() || !recent_writers_.empty(); }
-    /// Adopts the orphans for which this node's turn has come. Returns the keys that have just become unkept.
+    [[nodiscard]] bool may_have_orphans() const noexcept {
+        return !orphans_.empty() || !duplicates_.empty() || !recent_writers_.empty();
+    }
+    /// Gives up duplicates, and adopts the orphans for which this node's turn has come. Returns the keys that have just
+    /// become unkept.
     [[nodiscard]] std::vector<std::string> adopt_orphans(time_point now) {
-        reconcile_keys_of(std::exchange(recent_writers_, {}), now + turn_length);
+        reconcile_keys_of(std::exchange(recent_writers_, {}), now, turn_length);
+        for (auto const& [key, since] : std::map{duplicates_}) reconcile(key, now, turn_length);
         if (orphans_.empty()) return {};
         purge_tombstones();
         std::vector<std::pair<node_id, usage>> users;
@@ -156,10 +162,12 @@ public:
             auto const turns_elapsed = static_cast<std::size_t>((now - at->second.since) / turn_length);
             rendezvous const adopters = eligible_adopters(key, users);
             auto const eligible = adopters.of(key, turns_elapsed + 1);
-            if (std::ranges::find(eligible, node_.id()) != eligible.end())
-                (void)write(key, values_.at(key)); // fails if the quota has run out, which the next call sees
-            else if (turns_elapsed >= adopters.size() && !std::exchange(at->second.unkept, true))
+            if (std::ranges::find(eligible, node_.id()) != eligible.end()) {
+                // This fails if the quota has run out, which the next call sees.
+                if (write(key, values_.at(key))) values_.at(key).is_adopted = true;
+            } else if (turns_elapsed >= adopters.size() && !std::exchange(at->second.unkept, true)) {
                 unkept.push_back(key);
+            }
         }
         return unkept;
     }
@@ -173,6 +181,7 @@ private:
         std::uint64_t timestamp = 0;        ///< microseconds since 1970
         std::optional<std::string> value{}; ///< empty for a tombstone
         std::set<node_id> owners{};         ///< every member that has stored it; the highest id breaks ties
+        bool is_adopted = false;            ///< by this node, since it started
 
         [[nodiscard]] bool is_copy_of(versioned_value const& other) const {
             return timestamp == other.timestamp && value == other.value;
@@ -220,6 +229,7 @@ private:
         version.owners.insert(node_.id());
         values_.insert_or_assign(key, std::move(version));
         orphans_.erase(key);
+        duplicates_.erase(key);
         return {};
     }
     [[nodiscard]] std::optional<versioned_value> read(node_id const& owner, std::string const& key) const {
@@ -248,25 +258,36 @@ private:
         return timestamp > value_timestamp && write(key, {timestamp, std::nullopt});
     }
 
-    /// Erases this node's entry for a key unless this node is the owner, and updates the key's orphan status.
-    void reconcile(std::string const& key, time_point orphan_since) {
+    /// How long this node keeps a value that `rival` also stores. Between equals the higher id keeps it, which is the
+    /// only rule that 0.4 knows.
+    [[nodiscard]] duration patience(versioned_value const& current, node_id const& rival) const {
+        return turn_length * ((current.is_adopted ? 0 : 3) + (rival < node_.id() ? 1 : 0));
+    }
+    /// Erases this node's entry for a key if it is outdated or redundant, and updates the key's orphan status.
+    void reconcile(std::string const& key, time_point now, duration adoption_delay) {
         merge(node_.id(), key); // an entry from before a restart may have come back
         versioned_value const& current = values_.at(key);
-        auto const owner = std::find_if(current.owners.rbegin(), current.owners.rend(), [&](node_id const& id) {
+        auto const stores_it = [&](node_id const& id) {
             auto const copy = node_.is_live(id) ? read(id, key) : std::nullopt;
             return copy && copy->is_copy_of(current);
-        });
-        bool const has_owner = owner != current.owners.rend();
-        if ((!has_owner || *owner != node_.id()) && read(node_.id(), key)) node_.erase(prefix_ + key);
-        if (has_owner || is_expired(current))
+        };
+        auto const rival = std::find_if(current.owners.rbegin(), current.owners.rend(),
+                                        [&](node_id const& id) { return id != node_.id() && stores_it(id); });
+        bool const has_rival = rival != current.owners.rend();
+        bool keeps = stores_it(node_.id());
+        if (keeps && has_rival)
+            keeps = now < duplicates_.try_emplace(key, now).first->second + patience(current, *rival);
+        if (!keeps || !has_rival) duplicates_.erase(key);
+        if (!keeps && read(node_.id(), key)) node_.erase(prefix_ + key);
+        if (keeps || has_rival || is_expired(current))
             orphans_.erase(key);
         else
-            orphans_.try_emplace(key, orphan{orphan_since});
+            orphans_.try_emplace(key, orphan{now + adoption_delay});
     }
-    void reconcile_keys_of(std::set<node_id> const& members, time_point orphan_since) {
+    void reconcile_keys_of(std::set<node_id> const& members, time_point now, duration adoption_delay) {
         auto const is_affected = [&](node_id const& id) { return members.contains(id); };
         for (auto const& [key, current] : values_) {
-            if (std::ranges::any_of(current.owners, is_affected)) reconcile(key, orphan_since);
+            if (std::ranges::any_of(current.owners, is_affected)) reconcile(key, now, adoption_delay);
         }
     }
     [[nodiscard]] rendezvous eligible_adopters(std::string const& key,
@@ -284,6 +305,7 @@ private:
             if (!is_expired(item.second)) return false;
             if (read(node_.id(), item.first)) node_.erase(prefix_ + item.first);
             orphans_.erase(item.first);
+            duplicates_.erase(item.first);
             return true;
         });
     }
@@ -293,6 +315,7 @@ private:
     bool has_joined_ = false;
     std::map<std::string, versioned_value, std::less<>> values_;
     std::map<std::string, orphan> orphans_;
+    std::map<std::string, time_point> duplicates_; ///< since when both this node and another have stored the value
     /// Members that have written entries since the last `adopt_orphans`. Counting entries from before a restart, they
     /// may have exceeded the limit, in which case their oldest entries were evicted without an event.
     std::set<node_id> recent_writers_;

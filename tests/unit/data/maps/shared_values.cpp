@@ -177,13 +177,31 @@ TEST_CASE("an inactive participant loses its turn to adopt") {
     CHECK(s[2].owned() == 20);
 }
 
-TEST_CASE("each value has exactly one owner after its writer returns") {
+TEST_CASE("adopters give values and tombstones back when their writer returns") {
+    for (bool const restarts : {false, true}) {
+        for (std::size_t writer = 0; writer < 3; ++writer) {
+            sharing_members s{3};
+            s.fill(writer, 30);
+            for (char key = '0'; key <= '9'; ++key) REQUIRE(s[writer].map->erase(std::to_string(writer) + '.' + key));
+            s.set_alive(writer, false);
+            s.set_alive(writer, true);
+            if (restarts) s.start(s[writer]);
+            s.run_for(shared_values::turn_length);
+            CHECK(s[writer].owned() == 30);
+            CHECK(s[0].owned() + s[1].owned() + s[2].owned() == 30);
+        }
+    }
+}
+
+TEST_CASE("each value has one owner even if a restart makes its adopter forget the adoption") {
     for (std::size_t writer = 0; writer < 3; ++writer) {
         sharing_members s{3};
         s.fill(writer, 30);
         s.set_alive(writer, false);
+        for (std::size_t adopter : {(writer + 1) % 3, (writer + 2) % 3}) s.start(s[adopter]);
         s.set_alive(writer, true);
         s.start(s[writer]);
+        s.run_for(3 * shared_values::turn_length);
         CHECK(s[0].owned() + s[1].owned() + s[2].owned() == 30);
     }
 }
