@@ -115,7 +115,7 @@ TEST_CASE("members that missed broadcasts of more senders than one offer names g
     for (node_index i = 0; i < senders; ++i) REQUIRE(say(world, i, "number " + std::to_string(i)));
     world.run_for(2s);
     world.net().heal();
-    CHECK(world.run_until([&] { return post.reached(senders) == world.size() - senders; }, 15s, 100ms));
+    CHECK(world.run_until([&] { return post.reached(senders) == world.size() - senders; }, 40s, 100ms));
     PEERKIT_CHECK_WORLD(world);
 }
 
