@@ -135,6 +135,20 @@ TEST_CASE("two nodes that never run at the same time detect the failure of the t
     }
 }
 
+TEST_CASE("a node that reaches only the seed soon learns of a departure whose gossip it missed") {
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+        cluster world{24, seed};
+        for (node_index i = 1; i < 23; ++i) {
+            world.net().cut(i, 23);
+            world.net().cut(23, i);
+        }
+        world.run_for(1min);
+        peerkit::sim::isolate_for(world, 23, 2s);
+        world.leave(5);
+        CHECK(world.run_until([&] { return !world.counts(23, 5); }, 25s));
+    }
+}
+
 TEST_CASE("both ends of a broken link name each other, and nobody is suspected") {
     gray_cluster world{3};
     world.net().cut(0, 2);

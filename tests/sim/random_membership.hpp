@@ -28,9 +28,9 @@ using namespace std::chrono_literals;
 /// members broadcast and change entries. Node 0 is the seed and the operator's node, and never fails.
 class membership_run {
 public:
-    membership_run(std::uint64_t seed, std::uint32_t max_nodes) : world_{options(seed), nodes_}, dice_{seed} {
-        size_ = min_nodes + draw(std::max(max_nodes, min_nodes) - min_nodes + 1);
-    }
+    membership_run(std::uint64_t seed, std::uint32_t max_nodes)
+        : dice_{seed}, size_{min_nodes + draw(std::max(max_nodes, min_nodes) - min_nodes + 1)}, nodes_{nodes(seed)},
+          world_{options(seed), nodes_} {}
 
     /// The verdict's report lists the faults.
     [[nodiscard]] sim::verdict run() {
@@ -62,8 +62,15 @@ private:
     using node_index = sim::node_index;
     using node_list = std::vector<node_index>;
     static constexpr std::uint32_t min_nodes = 8;
+    static constexpr std::uint32_t late_joiners = 10;
     static constexpr duration storm_length = 4min;
 
+    /// One cluster in six has room for the members that stay, but not for all workers or their tombstones.
+    [[nodiscard]] sim::default_nodes nodes(std::uint64_t seed) const {
+        sim::default_nodes chosen;
+        if (seed % 6 == 0) chosen.tunables.max_members = size_ + late_joiners + 1 + seed / 6 % 8;
+        return chosen;
+    }
     [[nodiscard]] sim::world_options options(std::uint64_t seed) const {
         auto chosen = sim::options_for(nodes_, seed);
         chosen.invariants = sim::invariants_with_user_data(nodes_.tunables);
@@ -75,6 +82,11 @@ private:
         return static_cast<std::uint32_t>(uniform(dice_, std::uint64_t{choices}));
     }
     [[nodiscard]] duration draw(duration least, duration most) { return least + uniform(dice_, most - least); }
+
+    /// Nodes remember only `max_members` departures. Two faults share them, beside three failures.
+    [[nodiscard]] std::uint32_t limit_departures(std::uint32_t count) const {
+        return std::min(count, static_cast<std::uint32_t>(nodes_.tunables.max_members - 3) / 2);
+    }
 
     /// Up to `count` of the original members that still run, never the seed.
     [[nodiscard]] node_list draw_members(std::size_t count) {
@@ -141,10 +153,14 @@ private:
         node_list const away = draw_members(1 + draw(size_ - 2));
         std::uint32_t const sides = 1 + draw(2);
         sicken("a split, into " + std::to_string(sides) + " more sides, of", away, lasts);
-        if (2 * away.size() + 1 >= size_) sicken("and so a minority of", sim::detail::live_nodes(world_), lasts);
         for (node_index const i : away) world_.net().set_group(i, 1 + i % sides);
+        split_off_.insert(away.begin(), away.end()); // overlapping splits add up
+        if (2 * split_off_.size() + 1 >= size_) sicken("and so a minority of", sim::detail::live_nodes(world_), lasts);
         world_.after(lasts, [this, away] {
-            for (node_index const i : away) world_.net().set_group(i, 0);
+            for (node_index const i : away) {
+                world_.net().set_group(i, 0);
+                split_off_.erase(i);
+            }
         });
     }
 
@@ -199,7 +215,7 @@ private:
     /// A member sleeps while more workers leave than a state exchange has room for, and then new nodes join.
     void sleep_through_departures() {
         auto const first = static_cast<node_index>(world_.size());
-        node_index const count = 70 + draw(20), sleeper = draw_members(1).front();
+        node_index const count = limit_departures(70 + draw(20)), sleeper = draw_members(1).front();
         sicken("departures that are missed by", {sleeper}, storm_length);
         for (node_index k = 0; k < count; ++k) world_.spawn();
         world_.after(10s, [this, sleeper] { world_.pause_for(sleeper, storm_length - 20s); });
@@ -207,7 +223,7 @@ private:
             world_.after(55s + 100ms * (worker - first), [this, worker] { world_.leave(worker); });
             world_.after(75s, [this, worker] { world_.retire(worker); });
         }
-        world_.after(storm_length - 40s, [this] { world_.spawn_many(10, 10s); });
+        world_.after(storm_length - 40s, [this] { world_.spawn_many(late_joiners, 10s); });
     }
 
     void fail_member() {
@@ -270,7 +286,7 @@ private:
         maybe(2, 100s, [this](duration lasts) { lose_packets(draw_members(1).front(), lasts); });
         maybe(2, 100s, [this](duration ahead) { leap(ahead); });
         maybe(2, 30s, [this](duration lasts) { restart_and_erase(lasts); });
-        for (std::uint32_t k = draw(2) == 0 ? draw(30) : 0; k-- > 0;)
+        for (std::uint32_t k = draw(2) == 0 ? limit_departures(draw(30)) : 0; k-- > 0;)
             world_.after(draw(0s, storm_length - 110s), [this] { run_worker(draw(5s, 60s)); });
         world_.after(draw(30s, 100s), [this] { fail_member(); });
         world_.run_for(storm_length);
@@ -281,13 +297,14 @@ private:
         audit_.check_convergence();
     }
 
+    seeded_rng dice_;
+    std::uint32_t size_;
     sim::default_nodes nodes_;
     sim::default_world world_;
     sim::guarantee_audit<sim::default_world> audit_{world_};
-    seeded_rng dice_;
-    std::uint32_t size_ = 0;
     node_index speaker_ = sim::nobody;
     std::set<node_index> sick_; ///< members that have had a fault of their own, and may have earned a flap penalty
+    std::set<node_index> split_off_;
     std::string log_;
 };
 

@@ -179,6 +179,12 @@ private:
         if (e.kind == gossip::event_kind::self_refuted) ++refutations_[observer];
         if (e.kind == gossip::event_kind::broadcasts_lost && subject != nobody)
             ledger_[{run_of(subject), run_of(observer)}].lost += e.count;
+        if (e.kind == gossip::event_kind::member_removed && e.why == gossip::cause::evicted) {
+            // The manual exempts a member that a full table has dropped, and the broadcasts that it misses as a result.
+            evicted_.insert(subject);
+            known_runs_.erase({run_of(observer), run_of(subject)});
+            ledger_[{run_of(observer), run_of(subject)}].sent = 0;
+        }
         if (e.kind != gossip::event_kind::member_up) return;
         if (auto const gone = gone_.find(subject); gone != gone_.end() && !gone->second.contains(observer))
             complain(property::no_resurrection, name(observer) + " reports the departed " + name(subject) + " as up");
@@ -222,6 +228,13 @@ private:
         return seen;
     }
 
+    [[nodiscard]] bool is_full(node_index observer) const {
+        auto const& engine = world_.node(observer).engine();
+        using enum membership::member_state;
+        return engine.count(alive) + engine.count(suspect) + engine.count(dead) + engine.count(left) >=
+               engine.numbers().max_members;
+    }
+
     [[nodiscard]] static std::string describe(std::optional<view> const& seen) {
         if (!seen) return "nothing";
         return std::string{to_string(seen->state)} + " at " + std::to_string(seen->incarnation) + " with " +
@@ -232,13 +245,13 @@ private:
         std::vector<node_index> const observers = running();
         auto const first =
             std::ranges::find_if(observers, [&](node_index i) { return view_of(i, subject).has_value(); });
-        if (first == observers.end()) return;
+        if (first == observers.end() || (!world_.up(subject) && evicted_.contains(subject))) return;
         view const reference = *view_of(*first, subject);
         std::string const claim = name(*first) + " has " + name(subject) + " as " + describe(reference);
         for (node_index const observer : observers) {
             auto const seen = view_of(observer, subject);
-            // A node that never saw a departed member need not list it, unless it has entries.
-            if (seen ? *seen != reference : !reference.values.empty())
+            // A node that never saw a departed member need not list it, unless it has entries and there is room.
+            if (seen ? *seen != reference : !reference.values.empty() && !is_full(observer))
                 complain(property::convergence, claim + ", but " + name(observer) + " has " + describe(seen));
         }
         if (reference.incarnation <= pruned_[subject]) complain(property::convergence, claim + " after a prune");
@@ -265,6 +278,7 @@ private:
     std::map<node_index, std::uint64_t> refutations_;
     std::map<run, entries> written_;
     std::map<node_index, std::uint64_t> forced_, pruned_; ///< the incarnation
+    std::set<node_index> evicted_;
     std::set<std::pair<run, run>> known_runs_;
     std::map<std::pair<run, run>, broadcast_counts> ledger_; ///< by sender and receiver
 };

@@ -96,7 +96,10 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     enter(now, &out);
     check_keys();
     renew_session();
-    if (load_.next() <= now) load_.tick(now, tuning());
+    if (load_.next() <= now) {
+        load_.tick(now, tuning());
+        if (load_.value() == 1) digest_sync_.expedite(*this); // its next round may still be stretched
+    }
     prober_.tick(*this);
     accusations_.tick(*this);
     if (connections_.next() <= now) tick_streams();
@@ -113,12 +116,12 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (request_client_.next() <= now) request_client_.tick(*this);
     if (paths_.next() <= now) paths_.tick(*this);
     if (connections_.next() <= now) report_progress(); // last, since other frames piggyback the reports
+    if (next_sweep_ <= now) tick_tombstones();         // first, so that pruned members are not contacted
     if (active() && next_reconnect_ <= now) {
         if (traits_.selective) drop_refused(false);
         reconnect_dead();
     }
     if (own_record_.next() <= now) own_record_.tick(*this);
-    if (next_sweep_ <= now) tick_tombstones();
     updates_.schedule(*this);
     bool const left = updates_.next() <= now && updates_.tick(*this);
     if (left || (leaving() && updates_.leave_deadline() <= now)) {

@@ -26,14 +26,16 @@ namespace gossip::detail {
 ///
 /// Slow members have no effect, except during a mass join. A fair scheduler then starves the nodes that are verifying
 /// the newcomers, while those that cause the load see no late timers, and doubling would react only after they had all
-/// accused each other. So three slow members raise the factor almost to its limit at once.
+/// accused each other. So three slow members raise the factor at once. How far, and for how long that remains
+/// possible, is in proportion to the number of newcomers.
 class load_factor {
 public:
     static constexpr int hold_periods = 10;
-    /// A cluster that grows by this many members within `mass_join_periods` is in a mass join. That ends
-    /// 2 * `hold_periods` after the last newcomer, or `mass_join_periods` after it while members are slow.
+    /// A cluster that grows by this many members within `mass_join_periods` is in a mass join.
     static constexpr std::size_t mass_join_size = 16;
     static constexpr int mass_join_periods = 120;
+    /// This many newcomers add 1 to the factor, and a period to the time that a mass join outlasts the last of them.
+    static constexpr unsigned newcomers_per_step = 4;
 
     /// The longest delay that unstretched timers absorb. With it at both ends, an ack arrives as helpers are asked.
     [[nodiscard]] static constexpr duration tolerance(tunables const& tuning) noexcept {
@@ -62,42 +64,35 @@ public:
         if (now >= baseline_until_) {
             baseline_until_ = now + window;
             baseline_ = members;
+            growth_ = 0;
         }
-        if (members < baseline_ + mass_join_size) return;
-        if (now >= onset_limit_ + window) onset_limit_ = now + 3 * hold(tuning);
-        onset_until_ = std::min(now + hold(tuning), onset_limit_);
-        mass_join_until_ = std::max(mass_join_until_, now + 2 * hold(tuning));
-        mass_join_limit_ = now + window;
+        if (members < baseline_ + std::max<std::size_t>(mass_join_size, growth_ + 1)) return;
+        growth_ = static_cast<unsigned>(members - baseline_);
+        duration const length = std::min(tuning.probe_period * (growth_ / newcomers_per_step), window);
+        mass_join_limit_ = std::max(mass_join_limit_, now + length);
+        mass_join_until_ = std::max(mass_join_until_, std::min(now + 2 * hold(tuning), mass_join_limit_));
     }
 
-    /// Handles a member that acked too late or refuted a suspicion, or this node if its timer was late.
-    void on_slow_member(short_id member, time_point now, tunables const& tuning) noexcept {
+    /// Handles a member that has failed a probe or become a suspect.
+    void on_silent_member(short_id member, time_point now, tunables const& tuning) noexcept {
         if (!is_mass_join(now)) return;
         auto* const known = std::ranges::find(slow_.data(), &slow_.back(), member, &sighting::member);
         std::rotate(slow_.data(), known, known + 1);
         slow_.front() = {member, now};
         if (slow_.back().at < now - stretch(hold(tuning))) return;
         // Three quarters of the default limit still let a healthy node detect a failure within a minute.
-        hold_at(std::max(value_, (3U * tuning.max_load_factor + 3U) / 4U), now, tuning);
-        mass_join_until_ = mass_join_limit_;
+        unsigned const limit = (3U * tuning.max_load_factor + 3U) / 4U;
+        hold_at(std::max(value_, std::min(growth_ / newcomers_per_step, limit)), now, tuning);
     }
-    /// Handles a member that has failed a probe or become a suspect. It may have crashed, so it counts as slow only
-    /// at the onset of a mass join, before better evidence can arrive. Otherwise churn would sustain the factor.
-    void on_silent_member(short_id member, time_point now, tunables const& tuning) noexcept {
-        if (now >= onset_until_) return;
-        bool const had_no_evidence = value_ == 1 || is_guess_;
-        on_slow_member(member, now, tuning);
-        is_guess_ = had_no_evidence && value_ > 1;
+    /// Handles a member that acked too late or refuted a suspicion, or this node if its timer was late. Unlike a silent
+    /// member it has not crashed, so it prolongs the mass join.
+    void on_slow_member(short_id member, time_point now, tunables const& tuning) noexcept {
+        on_silent_member(member, now, tuning);
+        if (is_mass_join(now) && value_ > 1) mass_join_until_ = mass_join_limit_;
     }
-    /// Whether only silent members have raised the factor.
-    [[nodiscard]] bool is_guess() const noexcept { return is_guess_; }
-    /// Handles a member's closed port, which shows that members are silent because they have crashed.
-    void on_crash(time_point now, tunables const& tuning) noexcept {
-        if (now >= onset_until_) return;
-        onset_until_ = onset_limit_ = now;
-        slow_ = {};
-        if (is_guess_) hold_at(1, now, tuning);
-    }
+
+    /// Handles a member's closed port, which suggests that members are silent because they have crashed.
+    void on_crash(time_point now) noexcept { mass_join_until_ = std::min(mass_join_until_, now); }
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
@@ -113,18 +108,18 @@ private:
 
     void hold_at(unsigned value, time_point now, tunables const& tuning) noexcept {
         value_ = std::min<unsigned>(value, tuning.max_load_factor);
-        is_guess_ = false;
         next_ = value_ > 1 ? now + hold(tuning) : never;
     }
 
     unsigned value_ = 1;
-    bool is_guess_ = false;
     time_point next_ = never;
     time_point late_since_{};
     time_point late_until_ = time_point::min();
     std::size_t baseline_ = 0; ///< the number of members from which growth is measured
-    time_point baseline_until_{}, mass_join_until_{}, mass_join_limit_{}, onset_until_{};
-    time_point onset_limit_ = time_point::min();
+    unsigned growth_ = 0;      ///< the highest, once it amounts to a mass join
+    time_point baseline_until_{};
+    time_point mass_join_until_{}; ///< at most two holds after the last newcomer, unless members are slow
+    time_point mass_join_limit_{};
     std::array<sighting, 3> slow_{}; ///< the latest distinct members, newest first
 };
 

@@ -49,14 +49,14 @@ PEERKIT_DECL void prober::begin_period(context node) {
     bool const retry_better = node.paths().should_retry_better_address(node, target);
     start(node, target, {.reason = probe_reason::periodic}, plan_for(node, target),
           node.paths().candidate_paths(node, target, retry_better));
-    cover_for_impaired(node, target);
+    cover_for_unreliable(node, target);
 }
 
-/// An impaired member cannot be relied on to probe its successor, so the healthy member before it does that too.
-PEERKIT_DECL void prober::cover_for_impaired(context node, slot target) {
+/// An unreliable member may fail to probe its successor, so the healthy member before it does that too.
+PEERKIT_DECL void prober::cover_for_unreliable(context node, slot target) {
     if (node.self().traits().detector.watch != watching::ring || is_impaired(node, node.self().own_slot())) return;
     slot at = target;
-    for (int skipped = 0; skipped < max_covered && at != no_slot && is_impaired(node, at); ++skipped) {
+    for (int skipped = 0; skipped < max_covered && at != no_slot && is_unreliable(node, at); ++skipped) {
         std::uint64_t const distance = node.ring().distance(node.self().key(), node.table()[at].key);
         at = node.ring().after(node.table(), node.self().key(), distance);
     }
@@ -69,12 +69,18 @@ PEERKIT_DECL bool prober::is_impaired(const_context node, slot at) noexcept {
     return impairment_of(node.table()[at].record()) != impairment::none;
 }
 
+PEERKIT_DECL bool prober::is_unreliable(const_context node, slot at) const noexcept {
+    return is_impaired(node, at) ||
+           broken_links_.find(node.table()[at].record().first_endpoint(), node.now()) != nullptr;
+}
+
 PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {
     if (node.self().traits().detector.watch == watching::ring) {
         // A node whose probes fail blames itself, but most members may really be down. Probing one that has just been
         // heard tells the two apart.
-        if (!is_locally_healthy(node)) {
-            if (slot const responsive = pick_responsive(node); responsive != no_slot) return responsive;
+        if (!is_locally_healthy(node) && !node.self().is_isolated()) {
+            slot const responsive = node.contacts().pick_responsive(node.table(), node.now(), node.rng());
+            if (responsive != no_slot) return responsive;
         }
         slot at = node.ring().successor(node.table(), node.self().key());
         // Skip members that are probably down, or nobody would probe the ones after them.
@@ -101,20 +107,6 @@ PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {
         shuffle(std::span{round_}, node.rng());
     }
     return no_slot;
-}
-
-/// Picks an alive member that was heard in the last few seconds, by reservoir sampling.
-PEERKIT_DECL membership::slot prober::pick_responsive(context node) noexcept {
-    slot chosen = no_slot;
-    if (node.self().is_isolated()) return chosen;
-    std::uint64_t candidates = 0;
-    node.table().for_each_live([&](slot at, member const& row) {
-        auto const heard = node.contacts().heard.find(at, node.now());
-        if (row.state != member_state::alive || !heard || node.now() - *heard > 2 * membership::last_heard::step)
-            return;
-        if (uniform(node.rng(), ++candidates) == 0) chosen = at;
-    });
-    return chosen;
 }
 
 PEERKIT_DECL void prober::add_member(context node, slot at) {

@@ -125,9 +125,10 @@ private:
 
     PEERKIT_DECL void begin_period(context node);
     [[nodiscard]] PEERKIT_DECL slot next_target(context node) noexcept;
-    [[nodiscard]] PEERKIT_DECL static slot pick_responsive(context node) noexcept;
-    PEERKIT_DECL void cover_for_impaired(context node, slot target);
+    PEERKIT_DECL void cover_for_unreliable(context node, slot target);
     [[nodiscard]] PEERKIT_DECL static bool is_impaired(const_context node, slot at) noexcept;
+    /// Whether a member is impaired, or only helpers reached it last time.
+    [[nodiscard]] PEERKIT_DECL bool is_unreliable(const_context node, slot at) const noexcept;
     PEERKIT_DECL void probe_multihomed_member(context node);
     PEERKIT_DECL void open_nat_to_predecessors(context node);
     PEERKIT_DECL void run_heartbeats(context node);

@@ -142,8 +142,8 @@ PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const
     node.self().health().on_ack(node.now(), node.tunables());
     if (!from_subject) last_helper_ = from.sender;
     if (done.reason == probe_reason::periodic && subject(node, done.probe) != no_slot) {
-        // What an impaired member loses says nothing about this node.
-        if (direct || !is_impaired(node, done.probe.subject())) node.policies().probe_answered(key, direct);
+        // A loss that has another explanation says nothing about this node.
+        if (direct || !is_unreliable(node, done.probe.subject())) node.policies().probe_answered(key, direct);
         if (!from.over_stream) assess_link(node, done.probe, nonce, direct);
     }
     // A helper pings only members that somebody else cannot reach, so its RTT samples would be biased.
@@ -161,8 +161,10 @@ PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const
 
 PEERKIT_DECL void prober::assess_link(context node, probe const& p, std::uint64_t nonce, bool is_direct) {
     auto const lost = is_direct ? probe::ping_number(p.nonce(), nonce) : p.tries();
-    node.self().health().on_probe_succeeded(p.subject_key(), static_cast<int>(lost), is_direct,
-                                            node.table().reachable() - 1, node.now(), node.tunables());
+    // Once this node is impaired every link counts, or it would seem to recover whenever all members are.
+    if (!is_impaired(node, p.subject()) || is_impaired(node, node.self().own_slot()))
+        node.self().health().on_probe_succeeded(p.subject_key(), static_cast<int>(lost), is_direct,
+                                                node.table().reachable() - 1, node.now(), node.tunables());
     ip_endpoint const where = node.table()[p.subject()].record().first_endpoint();
     if (is_direct) return broken_links_.erase(where);
     // Behind NAT, that is expected until a relay takes over.

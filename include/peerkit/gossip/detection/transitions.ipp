@@ -158,18 +158,12 @@ PEERKIT_DECL void transitions::suspect(context node, slot at, std::span<short_id
         node.updates().enqueue(node, at);
     }
     // A closed port would show that the member needs no extra time.
-    if (history.penalty != duration::zero() || node.self().load().is_guess())
-        node.accusations().send_final_probe(node, at);
+    if (history.penalty != duration::zero()) node.accusations().send_final_probe(node, at);
     node.notify(event_kind::member_suspected, why, at, by == short_id{} ? accusers.front() : by);
 }
 
 PEERKIT_DECL void transitions::on_port_closed(context node, slot at) noexcept {
-    bool const was_guess = node.self().load().is_guess();
-    if (node.is_live(at)) node.self().load().on_crash(node.now(), node.tunables());
-    for (std::uint32_t i = 0; was_guess && i < node.suspicions().size(); ++i) {
-        slot const suspect = node.suspicions()[i].subject;
-        node.suspicions().shorten(node.table(), suspect, timeout_for(node, suspect, history_of(node, suspect)));
-    }
+    if (node.is_live(at)) node.self().load().on_crash(node.now());
     if (node.table()[at].state == member_state::suspect)
         node.suspicions().shorten(node.table(), at, timeout_for(node, at, {}));
 }

@@ -42,8 +42,8 @@ PEERKIT_DECL bool departures::outdates(const_context node, wire::record_view con
 PEERKIT_DECL void departures::on_inserted(context node, slot at, bool as_departed) noexcept {
     member& row = node.table()[at];
     auto const* const known = forgotten_.find(row.key, row.incarnation());
-    if (known != nullptr && as_departed && is_replicated(node, known->how, known->since)) {
-        row.since = known->since;
+    if (known != nullptr && is_replicated(node, known->how, known->since)) {
+        if (as_departed) row.since = known->since;
         if (row.state == member_state::dead) row.set_departure(std::min(known->how, membership::departure::forced));
     }
     forgotten_.erase(row.key);

@@ -17,6 +17,7 @@
 #include <peerkit/wire/detail/digest.hpp>
 #include <peerkit/wire/detail/message.hpp>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -34,13 +35,13 @@ namespace gossip::detail {
 ///
 /// The same round compares the `departures`, under a digest of their own that nodes of release 0.4 skip.
 ///
-/// Every packet is self-contained, so nothing is retransmitted: the next round makes up for a loss. If nearly
+/// Every packet is self-contained, so only the first is repeated: the next round makes up for other losses. If nearly
 /// everything differs, the nodes fall back to `push_pull`, or fetch members in batches if TCP does not connect.
 ///
 /// The interval starts at `tunables::exchange_least`, doubles with each round up to the policy's period, and shrinks
 /// again when rounds find differences.
-class digest_sync : component<connection_table, departures, entries, events, own_record, peer_selector, policy_calls,
-                              push_pull, transport, upcalls, updates> {
+class digest_sync : component<connection_table, contact_log, departures, entries, events, own_record, peer_selector,
+                              policy_calls, push_pull, transport, upcalls, updates> {
 public:
     explicit digest_sync(tunables const& tuning) noexcept
         : initiator_budget_{tuning.comparison_packets, tuning.comparison_packets},
@@ -48,9 +49,9 @@ public:
 
     PEERKIT_DECL void start(context node) noexcept;
     /// Cancels the next round.
-    void stop() noexcept { next_ = never; }
+    void stop() noexcept { next_ = next_retry_ = never; }
     /// When `tick` is due.
-    [[nodiscard]] time_point next() const noexcept { return next_; }
+    [[nodiscard]] time_point next() const noexcept { return std::min(next_, next_retry_); }
     PEERKIT_DECL void tick(context node);
 
     /// Starts a round with a member.
@@ -117,6 +118,7 @@ private:
     /// More updates than this between two rounds count as many.
     [[nodiscard]] PEERKIT_DECL static std::size_t busy_threshold(const_context node) noexcept;
     [[nodiscard]] PEERKIT_DECL slot choose_partner(context node);
+    PEERKIT_DECL void retry(context node);
     PEERKIT_DECL static void write_digest(const_context node, wire::packet_writer& packet, wire::digest_kind kind,
                                           std::uint64_t salt) noexcept;
     PEERKIT_DECL void compare_live(context node, response_state& to, bool is_initiator);
@@ -151,7 +153,7 @@ private:
     std::uint32_t next_batch_ = 0; ///< for `table_comparison::choose_in_turn`
     std::uint32_t deaths_ = 0;     ///< since there were last no suspects
     std::uint32_t returns_ = 0;    ///< since the last round
-    time_point next_ = never, next_early_ = time_point::min();
+    time_point next_ = never, next_retry_ = never, next_early_ = time_point::min();
     time_point last_tcp_response_{};
     time_point next_push_pull_{}; ///< rate limit for `start_push_pull`
 };

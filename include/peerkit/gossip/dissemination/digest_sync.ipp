@@ -113,6 +113,8 @@ PEERKIT_DECL void digest_sync::compare_live(context node, response_state& to, bo
 
     if (theirs.kind == wire::digest_kind::answer) {
         if (!is_initiator) return node.refuse(gossip_error::unexpected_ack);
+        // A lossy node is unlikely to get through the remaining steps at the first attempt.
+        if (equal || node.self().diagnosis().reason != impairment::lossy) next_retry_ = never;
         if (to.frame == nullptr)
             partners_.answered(equal);
         else
@@ -410,6 +412,8 @@ PEERKIT_DECL void digest_sync::on_death(context node) noexcept {
 
 PEERKIT_DECL void digest_sync::tick(context node) {
     time_point const now = node.now();
+    if (now < next_) return retry(node);
+    next_retry_ = never;
     if (push_pull::furthest_stage(node) >= push_pull::stage::connected) { // the full state is on its way
         next_ = now + node.stretch(node.tunables().exchange_least);
         return;
@@ -435,10 +439,21 @@ PEERKIT_DECL void digest_sync::tick(context node) {
     bool const use_tcp =
         (partners_.unanswered() >= 3 && (last_tcp_response_ == time_point{} || now - last_tcp_response_ > period)) ||
         node.own_record().is_yielding(node.now());
-    if (node.policies().exchange_opens(exchange_reason::periodic) == exchange_opening::compare && !use_tcp)
+    if (node.policies().exchange_opens(exchange_reason::periodic) == exchange_opening::compare && !use_tcp) {
+        next_retry_ = now + node.stretch(node.tunables().probe_period);
         return compare_with(node, at);
+    }
     partners_.begin(node.table()[at].key, node.self().updates_accepted(), false);
     (void)node.connections().dial_member(node, at, purpose::exchange, 0);
+}
+
+/// A node that loses packets, or reaches only a few members, misses gossip and depends on these rounds. So it repeats an
+/// unanswered request every period, preferably to a member that it has just heard.
+PEERKIT_DECL void digest_sync::retry(context node) {
+    next_retry_ = node.now() + node.stretch(node.tunables().probe_period);
+    slot at = node.contacts().pick_responsive(node.table(), node.now(), node.rng());
+    if (at == no_slot || partners_.left_alone(node.table()[at].key, node.now())) at = choose_partner(node);
+    if (at != no_slot) compare_with(node, at);
 }
 
 PEERKIT_DECL void digest_sync::on_comparison(context node, packet_notes& said, reply& answer, origin const& from,

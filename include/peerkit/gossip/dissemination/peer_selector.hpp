@@ -18,7 +18,8 @@ namespace gossip::detail {
 ///
 /// Random targets occasionally miss a member, which would then wait seconds for repair. So each node also forwards news
 /// to its successor on a ring of the alive members, and the successors cover the whole cluster (RingCast; Voulgaris and
-/// van Steen, 2007). The ring is ordered by group and then by key, so it enters each group once.
+/// van Steen, 2007). The ring is ordered by group and then by key, so it enters each group once. It skips lossy
+/// members, which would break it.
 ///
 /// With `uniform_peers`, nothing is stored per member and the policy is never called.
 class peer_selector : component<policy_calls> {
@@ -52,6 +53,7 @@ private:
     slot successor_ = no_slot;
     bool has_candidates_ = false;
     bool has_successor_ = false;
+    bool has_lossy_members_ = false; ///< when `successor_` was chosen
 };
 
 } // namespace gossip::detail

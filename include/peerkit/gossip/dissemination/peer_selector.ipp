@@ -5,14 +5,17 @@
 
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/dissemination/peer_selector.hpp>
+#include <peerkit/gossip/members/health_block.hpp>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
 PEERKIT_DECL void peer_selector::on_record(context node, slot at) {
+    if (at == successor_ || has_lossy_members_) has_successor_ = false;
     if (node.self().traits().selects_uniformly) return;
     if (at != node.self().own_slot()) return evaluate(node, at);
     node.table().for_each([&](slot other, member const&) { evaluate(node, other); });
@@ -65,12 +68,15 @@ PEERKIT_DECL membership::slot peer_selector::successor(const_context node) noexc
     if (std::exchange(has_successor_, true)) return successor_;
     using position = std::pair<std::uint64_t, short_id>;
     position const own{own_group_, node.self().key()};
-    std::pair<bool, position> nearest{}; // members before this node come last, since the ring wraps around
+    std::tuple<bool, bool, position> nearest{}; // members before this node come later, since the ring wraps around
     successor_ = no_slot;
+    has_lossy_members_ = false;
     node.table().for_each_live([&](slot at, member const& row) {
         if (at == node.self().own_slot() || row.state != member_state::alive) return;
         position const theirs{groups_[at], row.key};
-        if (std::pair const rank{theirs < own, theirs}; successor_ == no_slot || rank < nearest) {
+        bool const is_lossy = impairment_of(row.record()) == impairment::lossy;
+        has_lossy_members_ = has_lossy_members_ || is_lossy;
+        if (std::tuple const rank{is_lossy, theirs < own, theirs}; successor_ == no_slot || rank < nearest) {
             nearest = rank;
             successor_ = at;
         }

@@ -4,12 +4,14 @@
 #define PEERKIT_GOSSIP_MEMBERS_CONTACT_LOG_HPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/members/last_heard.hpp>
 #include <peerkit/gossip/members/round_trips.hpp>
 
 #include <algorithm>
+#include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
@@ -35,6 +37,19 @@ struct contact_log {
     [[nodiscard]] duration timeout(slot at) const noexcept {
         auto const known = trips.estimate(at);
         return known ? std::min(known->timeout(), longest_) : usual_;
+    }
+
+    /// Picks an alive member that was heard in the last few seconds, by reservoir sampling, or returns `no_slot`.
+    template <typename Rng>
+    [[nodiscard]] slot pick_responsive(member_table const& table, time_point now, Rng& rng) const noexcept {
+        slot chosen = no_slot;
+        std::uint64_t candidates = 0;
+        table.for_each_live([&](slot at, member const& row) {
+            auto const last = heard.find(at, now);
+            if (row.state != member_state::alive || !last || now - *last > 2 * last_heard::step) return;
+            if (uniform(rng, ++candidates) == 0) chosen = at;
+        });
+        return chosen;
     }
 
     /// Takes back a member's round trips, which have turned out to be stalls. `end` is above all slots.

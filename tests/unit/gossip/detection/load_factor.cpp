@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -89,36 +90,36 @@ TEST_CASE("slow members raise the factor only during a mass join, and only three
     for (std::uint64_t i = 0; i < 100; ++i) node.slow(1 + i % 2);
     CHECK(node.load.value() == 1);
     node.slow(3);
-    CHECK(node.load.value() == 12);
+    CHECK(node.load.value() == 4);
 
-    for (std::uint64_t member = 1; member < 170; ++member) {
+    for (std::uint64_t member = 1; member < 30; ++member) {
         node.wait(1s);
         node.slow(member);
     }
     CHECK(node.load.value() == 1);
 }
 
-TEST_CASE("silent members count as slow only at the onset of a mass join") {
-    for (duration const delay : {25s, 35s}) {
+TEST_CASE("the factor and the length of a mass join follow its size, up to their limits") {
+    for (unsigned const growth : {16U, 40U, 200U, 2000U}) {
         loaded_node node;
-        for (std::size_t members = 1; members < 100; ++members) node.load.on_join(members, node.now, node.tuning);
-        node.wait(delay);
-        node.load.on_join(100, node.now, node.tuning);
-        for (std::uint64_t member = 1; member < 90; ++member)
-            node.load.on_silent_member(short_id{member}, node.now, node.tuning);
-        CHECK(node.load.value() == (delay == 25s ? 12 : 1));
+        for (std::size_t i = 0; i <= growth; ++i) node.load.on_join(1 + i, node.now, node.tuning);
+        for (std::uint64_t member = 1; member <= 3; ++member) node.slow(member);
+        duration const length = 1s * std::min(growth / 4, 120U);
+        CHECK(node.load.value() == std::min(growth / 4, 12U));
+        CHECK(node.load.is_mass_join(node.now + length - 1ms));
+        CHECK_FALSE(node.load.is_mass_join(node.now + length));
     }
 }
 
-TEST_CASE("a closed port takes back a factor that only silent members have raised") {
-    for (bool const has_slow_member : {false, true}) {
+TEST_CASE("silent members raise the factor until a closed port shows a crash, and do not prolong the mass join") {
+    for (bool const has_crash : {false, true}) {
         loaded_node node;
-        for (std::size_t members = 1; members < 100; ++members) node.load.on_join(members, node.now, node.tuning);
+        for (std::size_t members = 1; members < 400; ++members) node.load.on_join(members, node.now, node.tuning);
+        if (has_crash) node.load.on_crash(node.now);
         for (std::uint64_t member = 1; member < 9; ++member)
             node.load.on_silent_member(short_id{member}, node.now, node.tuning);
-        if (has_slow_member) node.slow(50);
-        node.load.on_crash(node.now, node.tuning);
-        CHECK(node.load.value() == (has_slow_member ? 12 : 1));
+        CHECK(node.load.value() == (has_crash ? 1 : 12));
+        CHECK_FALSE(node.load.is_mass_join(node.now + 20s));
     }
 }
 
