@@ -64,6 +64,7 @@ paths:
         - $ref: "#/components/parameters/service"
         - $ref: "#/components/parameters/filter"
         - $ref: "#/components/parameters/passing"
+        - $ref: "#/components/parameters/stable"
         - $ref: "#/components/parameters/departed"
         - $ref: "#/components/parameters/state"
         - $ref: "#/components/parameters/nearest"
@@ -85,6 +86,7 @@ paths:
         - $ref: "#/components/parameters/service"
         - $ref: "#/components/parameters/filter"
         - $ref: "#/components/parameters/passing"
+        - $ref: "#/components/parameters/stable"
         - $ref: "#/components/parameters/departed"
         - $ref: "#/components/parameters/state"
         - $ref: "#/components/parameters/nearest"
@@ -198,6 +200,7 @@ paths:
         - $ref: "#/components/parameters/service"
         - $ref: "#/components/parameters/filter"
         - $ref: "#/components/parameters/passing"
+        - $ref: "#/components/parameters/stable"
         - $ref: "#/components/parameters/departed"
         - $ref: "#/components/parameters/state"
         - $ref: "#/components/parameters/nearest"
@@ -631,6 +634,11 @@ components:
       name: passing
       in: query
       description: Only healthy services
+      schema: { type: boolean }
+    stable:
+      name: stable
+      in: query
+      description: Only members that are not impaired
       schema: { type: boolean }
     departed:
       name: departed

@@ -63,6 +63,9 @@ class AdaptiveTiming(NodeCase):
         self.until(names_the_member, "status names the stalling member")
         self.assertRegex(metrics(self.nodes[0]), r'member_impaired\{member="n2",id="\w+",reason="stalling"\} 1')
         self.assertIn('"impairment":"stalling"', self.call("members", "--format", "json").stdout.replace(" ", ""))
+        self.until(lambda: "n2 is stalling" in self.nodes[0].log.read_text(), "the log names the impairment")
+        stable = self.call("members", "--stable").stdout
+        self.assertEqual(re.findall(r"^n\d", stable, re.MULTILINE), ["n0", "n1"])
         self.assertEqual(metric(self.nodes[0], "load_factor"), 1)
 
     def test_the_timing_of_release_0_3_never_stretches(self) -> None:

@@ -133,6 +133,7 @@ void add_choice(reader& all, member_request& to) {
     add_filter(all, to.filter);
     add_name(all, to.name);
     all.text("--role", to.role, "NAME", "Only members with this role");
+    all.yes_no("--stable", to.stable, "Only members that are not impaired");
     all.number("--nearest", to.nearest, program_settings::unit::number, "Only this many members, lowest RTT first", 1);
 }
 
@@ -150,8 +151,7 @@ void add_members(reader& all, member_request& to) {
 void add_services(reader& all, member_request& to) {
     all.text("service", to.service, "SERVICE", "Only services matching a name or a pattern such as 'web*'");
     add_choice(all, to);
-    all.yes_no("--passing", to.passing,
-               "Only instances that DNS would return: on a live member, and neither critical nor failing");
+    all.yes_no("--passing", to.passing, "Only instances on a live member that are neither critical nor failing");
     add_format(all, to.json, "A table, or the JSON from GET /services");
     add_api(all, to.api);
 }

@@ -48,6 +48,7 @@ api_parameters parameters_of(member_request const& which) {
                        {"state", which.states},
                        {"nearest", which.nearest != 0 ? std::to_string(which.nearest) : ""},
                        {"passing", which.passing ? "yes" : ""},
+                       {"stable", which.stable ? "yes" : ""},
                        {"departed", which.departed ? "yes" : ""}};
     std::erase_if(all, [](auto const& one) { return one.second.empty(); });
     return all;

@@ -19,6 +19,7 @@ struct member_request {
     std::string states{}; ///< with commas between them
     std::uint16_t nearest = 0;
     bool passing = false;
+    bool stable = false;
     bool departed = false; ///< dead members and those that left as well
     bool json = false;     ///< as the API answers, not as a table
 };

@@ -134,8 +134,8 @@ void print_words(api_target const& api, node_answer const& health, readiness con
         problems.push_back("this node cannot store its state: " + text_of(memory, "trouble"));
     if (auto const factor = number_of(root, "load_factor"); factor > 1) {
         problems.push_back("this node is overloaded and has stretched its timers " + std::to_string(factor) +
-                           "x, so it detects failures more slowly; check its host for CPU starvation, swapping or a "
-                           "saturated network");
+                           "x, so it detects failures more slowly; unless many members have just joined, check its "
+                           "host for CPU starvation or swapping");
     }
     add_some(dead_members(root), "members --state dead", problems);
     add_some(impaired_members(root), "members --format json", problems);

@@ -47,7 +47,7 @@ void add_network(reader& all, run_settings& s) {
                "Maximum factor by which an overloaded node stretches its membership timers; 1 disables stretching", 1,
                64);
     all.number("--expect-members", s.timing.expect_members, unit::number,
-               "Expected cluster size, used to set memory limits");
+               "Expected cluster size; the member table holds twice as many, and at least 256");
     all.number("--expect-loss", s.timing.expect_loss, unit::percent,
                "Expected packet loss, used to set retry and retransmission counts", 0, 60);
     all.find("--network-key-file")->reads_dash = true;

@@ -46,6 +46,7 @@ PEERKIT_DECL std::string path_line(explanation const& e) {
         text += has_failed ? "this node has no path to it" : "no path has been tried yet";
     if (path.needs_relay || (has_failed && !path.hidden))
         text += ". Enable relaying on a member that all others can reach";
+    if (has_failed && !path.hidden) text += ", or check the routes and firewalls";
     return text + '\n';
 }
 

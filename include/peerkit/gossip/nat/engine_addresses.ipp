@@ -129,6 +129,10 @@ PEERKIT_DECL void engine_core::on_ack_from_other_node(probe& p, origin const& fr
 /// Reports, at most once a minute, that a member responds only over TCP, and on which side UDP is blocked.
 PEERKIT_DECL void detail::engine_context::notify_udp_blocked(slot at) {
     if (udp_blocked_reported_ != time_point{} && now() - udp_blocked_reported_ <= std::chrono::minutes{1}) return;
+    // TCP also gets through heavy loss, which is no firewall's doing.
+    for (slot const end : {at, self_}) {
+        if (impairment_of(table_[end].record()) == impairment::lossy) return;
+    }
     bool const is_blocked_here = counters_.datagrams_accepted == 0 || is_isolated() || tcp_fallback_.is_udp_blocked();
     // No datagram has arrived since the probe began. Later probes will show whether that affects all members.
     if (!is_blocked_here && now() - last_received_ >= tuning().helpers_after) return;

@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/impairment.hpp>
 #include <peerkit/net/node_base.hpp>
 
 #include <functional>
@@ -55,6 +56,7 @@ public:
 private:
     struct observed {
         description about;
+        gossip::impairment impairment{};
         std::map<std::string, time_point, std::less<>> health_since; ///< by service
     };
 

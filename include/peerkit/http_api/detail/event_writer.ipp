@@ -134,8 +134,14 @@ PEERKIT_DECL void event_writer::follow(node_base const& of, gossip::event const&
     }
     if (what.kind == event_kind::member_up) members_.erase(subject);
     if (what.kind != event_kind::member_up && what.kind != event_kind::member_updated) return;
-    if (auto const before = members_.find(subject); before != members_.end())
+    if (auto const before = members_.find(subject); before != members_.end()) {
         changes_ = detail::changes_of(of, *member, before->second.about);
+        if (gossip::impairment const was = before->second.impairment; member->impairment != was) {
+            bool const has_recovered = member->impairment == gossip::impairment::none;
+            changes_.push_back(member->name + (has_recovered ? " is no longer " : " is ") +
+                               std::string{to_string(has_recovered ? was : member->impairment)});
+        }
+    }
     observe(*member);
 }
 
@@ -148,6 +154,7 @@ PEERKIT_DECL void event_writer::observe(member_info const& member) {
     for (service const& one : member.about.services)
         known.health_since.try_emplace(one.name, system_steady_clock{}.now());
     known.about = member.about;
+    known.impairment = member.impairment;
 }
 
 PEERKIT_DECL duration event_writer::health_age(member_info const& member, std::string_view service) const {

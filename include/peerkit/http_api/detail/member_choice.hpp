@@ -23,8 +23,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 /// The members that a request chooses with the parameters `filter` (conditions for labels), `name`, `role`,
-/// `capability`, `service` (lists of names), `state` (a list of states), `passing`, `departed` (yes or no), `nearest`
-/// (a number) and `explain` (a node id).
+/// `capability`, `service` (lists of names), `state` (a list of states), `passing`, `stable`, `departed` (yes or no),
+/// `nearest` (a number) and `explain` (a node id).
 struct member_choice {
     gossip::member_query query;
     std::size_t nearest = 0; ///< 0: all of them

@@ -16,6 +16,7 @@ PEERKIT_DECL member_choice member_choice::read(parameter_reader& from) {
     made.query.capability = from.names("capability", limits::capability);
     made.query.service = from.names("service", limits::service_name);
     made.query.passing = from.flag("passing");
+    made.query.stable = from.flag("stable");
     made.query.departed = from.flag("departed");
     if (auto const states = from.text("state")) choose_states(*states, from, made.query);
     made.nearest = static_cast<std::size_t>(from.number("nearest", 1).value_or(0));

@@ -116,9 +116,11 @@ PEERKIT_DECL std::vector<trouble> joiner::troubles(gossip::engine_core const& en
         if (log.is_recent(now))
             found.push_back({.why = why, .text = std::move(text), .times = log.times, .reported = log.reported});
     };
-    add_limit(engine.table_overflows(), gossip::gossip_error::table_full,
-              "the member table is full, with " + std::to_string(engine.numbers().max_members) +
-                  " members, so live nodes are left out: raise max_members (--expect-members) on every node");
+    if (engine.count(membership::member_state::dead) == 0) { // a dead member makes way for a live one
+        add_limit(engine.table_overflows(), gossip::gossip_error::table_full,
+                  "the member table is full, with " + std::to_string(engine.numbers().max_members) +
+                      " members, so live nodes are left out: raise max_members (--expect-members) on every node");
+    }
     add_limit(engine.entry_overflows(), gossip::gossip_error::entries_full,
               "the entries of other members exceed " + std::to_string(engine.numbers().max_entry_bytes) +
                   " bytes, so some are missing here: raise max_entry_bytes, or publish less");

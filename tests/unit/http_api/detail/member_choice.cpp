@@ -9,8 +9,8 @@
 using peerkit::net::member_choice;
 
 TEST_CASE("parameters become a query over members") {
-    auto const target = peerkit::request_target::parse(
-        "/members?role=db,web&name=db*&capability=ssd&service=sql&passing&departed=yes&nearest=3&filter=zone%3Da");
+    auto const target = peerkit::request_target::parse("/members?role=db,web&name=db*&capability=ssd&service=sql&"
+                                                       "passing&stable&departed=yes&nearest=3&filter=zone%3Da");
     REQUIRE(target);
     peerkit::parameter_reader from{*target};
     auto const choice = member_choice::read(from);
@@ -20,6 +20,7 @@ TEST_CASE("parameters become a query over members") {
     CHECK(choice.query.capability == "ssd");
     CHECK(choice.query.service == "sql");
     CHECK(choice.query.passing);
+    CHECK(choice.query.stable);
     CHECK(choice.query.departed);
     CHECK_FALSE(choice.query.labels.empty());
     CHECK(choice.nearest == 3);
