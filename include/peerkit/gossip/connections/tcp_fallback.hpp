@@ -47,6 +47,8 @@ public:
     /// Turns an inbound connection into a tunnel, if this node is a relay and knows the member.
     [[nodiscard]] PEERKIT_DECL bool accept(context node, stream_state& s);
     PEERKIT_DECL void on_closed(context node, stream_state const& s) noexcept;
+    /// Call after the process was paused for `gap`, because a closed tunnel must outlast the probes that used it.
+    PEERKIT_DECL void postpone(duration gap) noexcept;
     /// Keeps tunnelled datagrams from counting as evidence that UDP works.
     void count_tunnelled(std::uint64_t accepted) noexcept { expected_datagrams_ += accepted; }
     /// Returns when to call it again.

@@ -76,10 +76,14 @@ PEERKIT_DECL void tcp_fallback::on_closed(context node, stream_state const& s) n
     if (closed == nullptr) return;
     if (s.use == purpose::tunnel) return void(tunnels_.erase(closed));
     // The member's end was a TCP port, which must not be mistaken for a UDP address from now on.
-    node.paths().wake_at(closed->expires = node.now() + node.tunables().stream_timeout);
+    node.paths().wake_at(closed->expires = node.now() + node.stretch(node.tunables().stream_timeout));
     slot const at = node.table().find(s.partner);
     if (at == no_slot) return;
     node.paths().forget_address(node.table()[at], at, s.where);
+}
+
+PEERKIT_DECL void tcp_fallback::postpone(duration gap) noexcept {
+    for (tunnel& known : tunnels_) known.expires = saturating_add(known.expires, gap);
 }
 
 PEERKIT_DECL time_point tcp_fallback::tick(context node) {

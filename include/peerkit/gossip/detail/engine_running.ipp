@@ -80,6 +80,7 @@ void engine_core::check_delay(time_point last_input, time_point now) noexcept {
     broadcasts_.postpone(gap);
     request_server_.on_resume(now, now - last_input);
     connections_.postpone(gap);
+    tcp_fallback_.postpone(gap);
     if (is_long) on_long_pause();
 }
 
