@@ -127,6 +127,7 @@ std::vector<row> const of_node{
     {"members --service", kind::text, "sql", unseen},
     {"services --role", kind::text, "db", unseen},
     {"--passing", kind::yes_no, "yes", "2"},
+    {"--stable", kind::yes_no, "yes", "2"},
     {"--state", kind::list, "dead, left", open_quote},
     {"--reason", kind::text, "new disk", unseen},
     {"--keep", kind::yes_no, "yes", "maybe"},
