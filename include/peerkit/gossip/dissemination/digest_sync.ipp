@@ -447,8 +447,8 @@ PEERKIT_DECL void digest_sync::tick(context node) {
     (void)node.connections().dial_member(node, at, purpose::exchange, 0);
 }
 
-/// A node that loses packets, or reaches only a few members, misses gossip and depends on these rounds. So it repeats an
-/// unanswered request every period, preferably to a member that it has just heard.
+/// A node that loses packets, or reaches only a few members, misses gossip and depends on these rounds. So it repeats
+/// an unanswered request every period, preferably to a member that it has just heard.
 PEERKIT_DECL void digest_sync::retry(context node) {
     next_retry_ = node.now() + node.stretch(node.tunables().probe_period);
     slot at = node.contacts().pick_responsive(node.table(), node.now(), node.rng());
