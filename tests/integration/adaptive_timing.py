@@ -21,11 +21,11 @@ def metric(node: Node, name: str) -> int:
     return int(metrics(node).partition(f"\npeerkit_node_{name} ")[2].split()[0])
 
 
-def stall(node: Node, seconds: float) -> None:
+def stall(node: Node, seconds: float, then_run: float = 0.1) -> None:
     node.process.send_signal(signal.SIGSTOP)
     time.sleep(seconds)
     node.process.send_signal(signal.SIGCONT)
-    time.sleep(0.1)
+    time.sleep(then_run)
 
 
 class AdaptiveTiming(NodeCase):
@@ -45,8 +45,9 @@ class AdaptiveTiming(NodeCase):
         node = self.nodes[0]
 
         def reports_overload() -> bool:
-            stall(node, 1)
-            stall(node, 1)
+            # A node is saturated only if it has no time to run the timers that are due soon after it resumes.
+            for then_run in (0.005, 0.01, 0.03):
+                stall(node, 1, then_run)
             return metric(node, "load_factor") > 1 and "is overloaded and has stretched its timers" in self.status()
 
         self.until(reports_overload, "the node reports its overload")

@@ -106,16 +106,26 @@ TEST_CASE("a member with a flap penalty is declared dead as fast as any other if
     }
 }
 
-TEST_CASE("crashes right after a mass join are not mistaken for overload") {
-    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-        peerkit::sim::cluster world{seed};
-        world.deploy<sharded_app>(24);
-        REQUIRE(world.run_until([&] { return world[0].alive_count() == 24; }, 10s));
-        world.run_for(2s);
-        auto const survivors = static_cast<node_index>(2 * seed + 1);
-        for (node_index i = survivors; i < 24; ++i) world.crash(i);
-        world.run_for(10s);
-        for (node_index i = 0; i < survivors; ++i) CHECK(world[i].alive_count() == survivors);
+TEST_CASE("failures right after a mass join are detected in time, and crashes are not mistaken for overload") {
+    for (node_index const size : {24U, 60U, 100U}) {
+        for (std::uint64_t seed = 1; seed <= (full() ? 100 : 400 / size); ++seed) {
+            for (bool const is_killed : {false, true}) {
+                cluster world{0, seed};
+                world.spawn_many(size);
+                REQUIRE(world.run_until([&] { return world.node(0).engine().alive_count() == size; }, 10s));
+                world.run_for(2s);
+                auto const survivors = static_cast<node_index>(size / 4 + 7 * seed % (size / 2));
+                for (node_index i = survivors; i < size; ++i) CHECK((is_killed ? world.crash(i) : world.power_off(i)));
+                auto const all_know = [&] {
+                    for (node_index i = 0; i < survivors; ++i) {
+                        if (world.node(i).engine().alive_count() != survivors) return false;
+                    }
+                    return true;
+                };
+                INFO(size, " nodes, seed ", seed, is_killed ? ", killed" : ", powered off");
+                CHECK(world.run_until(all_know, is_killed ? 10s : 60s, 100ms));
+            }
+        }
     }
 }
 
@@ -166,6 +176,15 @@ TEST_CASE("both ends of a broken link name each other, and nobody is suspected")
     CHECK(world.troubles_of(0).empty());
 }
 
+TEST_CASE("a lossy member that answers over TCP is not reported as being behind a firewall") {
+    gray_cluster world{8};
+    peerkit::sim::silence_for(world, 7, percent(80), 10min);
+    REQUIRE(world.run_until([&] { return world.all_say(7, impairment::lossy); }, 3min, 1s));
+    std::uint64_t const warnings = world.statistics().count(event_kind::datagrams_blocked);
+    world.run_for(5min);
+    CHECK(world.statistics().count(event_kind::datagrams_blocked) == warnings);
+}
+
 TEST_CASE("a node that no member has room for is not ready, and both sides name the limit") {
     peerkit::sim::app_options options;
     options.configure = [](net::node_config& config, node_index) { config.tunables.max_members = 16; };
@@ -181,6 +200,9 @@ TEST_CASE("a node that no member has room for is not ready, and both sides name 
     }
     world.leave(5);
     CHECK(world.run_until([&] { return world[newcomer].ready() && world[newcomer].alive_count() == 16; }, 2min, 1s));
+    world.crash(6);
+    world.run_for(10s);
+    CHECK(world.troubles_of(0).find("the member table is full") == std::string::npos);
 }
 
 TEST_CASE("a node that has no room for a live member's entries names the limit") {

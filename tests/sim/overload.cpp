@@ -57,6 +57,19 @@ TEST_CASE("one starved node stretches its own timers and nobody else's") {
     PEERKIT_CHECK_WORLD(world);
 }
 
+TEST_CASE("an overloaded node declares a member dead after the normal timeout if its port is closed") {
+    for (bool const is_killed : {false, true}) {
+        cluster world{10, 2};
+        for (int i = 0; i < 200 && world.node(0).engine().load_factor() < 8; ++i) {
+            world.pause_for(0, 3s);
+            world.run_for(3001ms);
+        }
+        REQUIRE(world.node(0).engine().load_factor() >= 8);
+        CHECK((is_killed ? world.crash(7) : world.power_off(7)));
+        CHECK(world.run_until([&] { return !world.counts(0, 7); }, 7s).has_value() == is_killed);
+    }
+}
+
 TEST_CASE("members learn a round trip time that exceeds the probe timeout, and stop suspecting") {
     cluster world{8, 3};
     REQUIRE(world.joined);

@@ -105,6 +105,7 @@ struct suspicion {
     std::uint8_t answers = 0; ///< how often the member has answered these probes
     time_point not_before{};  ///< no probe and no decision before this time
     bool is_local = false;    ///< raised while this node heard from nobody, and so kept from the others
+    bool is_refused = false;  ///< the member's port is closed, so neither flapping nor overload explains its silence
 
     /// Returns whether the member must be probed again before a decision.
     [[nodiscard]] bool to_look() const noexcept { return looked < bounds.looks; }
@@ -165,6 +166,10 @@ public:
     PEERKIT_DECL void hurry(member_table const& table, slot subject) noexcept;
     /// Lowers the timeouts of a running suspicion to at most `bounds`.
     PEERKIT_DECL void shorten(member_table const& table, slot subject, suspicion_time const& bounds) noexcept;
+    /// Marks a running suspicion as `is_refused`.
+    void on_refused(member_table const& table, slot subject) noexcept {
+        running_[table[subject].suspicion].is_refused = true;
+    }
     /// Ends the suspicion of a member, if there is one.
     PEERKIT_DECL void stop(member_table& table, slot subject) noexcept;
     /// Returns a member whose next probe or decision is due, or `no_slot`.

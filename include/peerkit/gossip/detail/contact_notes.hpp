@@ -35,8 +35,8 @@ namespace gossip {
                                                                   byte_view frame) noexcept;
 
 /// The latest connectivity problem for each of up to `most` addresses, with LRU eviction. Anybody who can send a packet
-/// can create a note, so use notes only for diagnostics and never for decisions. Applications read them through
-/// `net::node::troubles` or `node_core::for_each_trouble`.
+/// can cause a note about it, so such notes are only for diagnostics and never for decisions. Applications read them
+/// through `net::node::troubles` or `node_core::for_each_trouble`.
 ///
 /// Logging is rate limited to a burst of `burst` notes, then one per `gap`. The same note is logged at most once per
 /// `repeat`.

@@ -99,6 +99,7 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     renew_session();
     if (load_.next() <= now) {
         load_.tick(now, tuning());
+        detail::transitions::on_load_fallen(*this);
         if (load_.value() == 1) digest_sync_.expedite(*this); // its next round may still be stretched
     }
     prober_.tick(*this);

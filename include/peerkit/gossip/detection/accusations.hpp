@@ -71,7 +71,7 @@ public:
     PEERKIT_DECL void clear() noexcept;
     /// Call after the process was paused for `gap`.
     PEERKIT_DECL void postpone(duration gap) noexcept;
-    /// Pings a suspect directly. Step 3 does that, and so does a suspicion with a flap penalty, to find a closed port.
+    /// Pings a suspect directly. Step 3 does that, and so does a lengthened suspicion, to find a closed port.
     PEERKIT_DECL void send_final_probe(context node, slot at);
     /// Drops the accusations against, or confirmed by, a member that is no longer admitted.
     PEERKIT_DECL void forget(short_id key) noexcept;

@@ -216,7 +216,7 @@ PEERKIT_DECL void accusations::expire_suspicions(context node) {
         membership::suspicion const& suspicion = node.suspicions()[node.table()[at].suspicion];
         bool const needs_final_probe = suspicion.to_look();
         time_point const earliest = suspicion.start + node.stretch(node.tunables().suspicion_min);
-        if (!needs_final_probe && node.self().load().value() > 1 && now < earliest) {
+        if (!needs_final_probe && !suspicion.is_refused && node.self().load().value() > 1 && now < earliest) {
             // The overload has shown itself only since this suspicion began.
             node.suspicions().defer(node.table(), at, std::min(earliest, now + node.tunables().probe_period));
         } else if (!needs_final_probe) {

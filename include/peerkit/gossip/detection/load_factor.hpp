@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
@@ -27,7 +28,8 @@ namespace gossip::detail {
 /// Slow members have no effect, except during a mass join. A fair scheduler then starves the nodes that are verifying
 /// the newcomers, while those that cause the load see no late timers, and doubling would react only after they had all
 /// accused each other. So three slow members raise the factor at once. How far, and for how long that remains
-/// possible, is in proportion to the number of newcomers.
+/// possible, is in proportion to the number of newcomers. If they were all merely silent, they may have failed instead,
+/// so that factor is provisional: it returns to 1 in a single step.
 class load_factor {
 public:
     static constexpr int hold_periods = 10;
@@ -82,21 +84,28 @@ public:
         if (slow_.back().at < now - stretch(hold(tuning))) return;
         // Three quarters of the default limit still let a healthy node detect a failure within a minute.
         unsigned const limit = (3U * tuning.max_load_factor + 3U) / 4U;
+        if (value_ == 1) is_provisional_ = true;
         hold_at(std::max(value_, std::min(growth_ / newcomers_per_step, limit)), now, tuning);
     }
     /// Handles a member that acked too late or refuted a suspicion, or this node if its timer was late. Unlike a silent
     /// member it has not crashed, so it prolongs the mass join.
     void on_slow_member(short_id member, time_point now, tunables const& tuning) noexcept {
         on_silent_member(member, now, tuning);
+        is_provisional_ = false;
         if (is_mass_join(now) && value_ > 1) mass_join_until_ = mass_join_limit_;
     }
 
     /// Handles a member's closed port, which suggests that members are silent because they have crashed.
-    void on_crash(time_point now) noexcept { mass_join_until_ = std::min(mass_join_until_, now); }
+    void on_crash(time_point now) noexcept {
+        mass_join_until_ = std::min(mass_join_until_, now);
+        if (is_provisional_) next_ = now;
+    }
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    void tick(time_point now, tunables const& tuning) noexcept { hold_at(value_ / 2, now, tuning); }
+    void tick(time_point now, tunables const& tuning) noexcept {
+        hold_at(std::exchange(is_provisional_, false) ? 1 : value_ / 2, now, tuning);
+    }
 
 private:
     struct sighting {
@@ -112,6 +121,7 @@ private:
     }
 
     unsigned value_ = 1;
+    bool is_provisional_ = false;
     time_point next_ = never;
     time_point late_since_{};
     time_point late_until_ = time_point::min();

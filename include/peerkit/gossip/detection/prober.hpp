@@ -151,8 +151,8 @@ private:
     time_point next_period_ = never;
     probe_list in_flight_;
     late_acks late_acks_;
-    short_id last_helper_{}; ///< the latest that reached a subject which this node could not
-    contact_notes broken_links_;
+    short_id last_helper_{};     ///< the latest that reached a subject which this node could not
+    contact_notes broken_links_; ///< only from this node's own probes, so decisions may rely on them
     watch_list heartbeats_;
     std::uint32_t periods_ = 0;
     std::vector<slot> round_; ///< SWIM's shuffled round-robin order; only with `watching::shuffled`

@@ -58,8 +58,10 @@ public:
     /// Starts the member's suspicion timer, or shortens it if `accusers` are independent confirmations.
     PEERKIT_DECL void suspect(context node, slot at, std::span<short_id const> accusers, cause why,
                               short_id by = short_id{});
-    /// Nothing listens at the member's port. That is no flap, so a suspect loses its penalty.
+    /// Nothing listens at the member's port. That is neither a flap nor overload, so a suspect gets no extra time.
     PEERKIT_DECL static void on_port_closed(context node, slot at) noexcept;
+    /// Shortens the running suspicions to what the load factor now allows.
+    PEERKIT_DECL static void on_load_fallen(context node) noexcept;
     /// Gossips the death, unless its suspicion was local.
     PEERKIT_DECL static void declare_dead(context node, slot at, cause why, short_id by);
     /// Marks a dead member as one that will not come back, and gossips that.
@@ -86,7 +88,8 @@ private:
     PEERKIT_DECL static void withdraw_verdict(context node, slot at);
     [[nodiscard]] PEERKIT_DECL static flap_history history_of(const_context node, slot at) noexcept;
     [[nodiscard]] PEERKIT_DECL static membership::suspicion_time timeout_for(const_context node, slot at,
-                                                                             flap_history const& history) noexcept;
+                                                                             flap_history const& history,
+                                                                             unsigned factor) noexcept;
     /// Saves the old state's evidence for the next event, ends any suspicion, and sets the state.
     PEERKIT_DECL static void conclude(context node, slot at, member_state state);
     PEERKIT_DECL static void set_state(context node, slot at, member_state state);

@@ -148,7 +148,7 @@ PEERKIT_DECL void transitions::suspect(context node, slot at, std::span<short_id
     if (node.suspicions().full()) return node.refuse(gossip_error::too_many_suspicions);
     node.self().load().on_silent_member(row.key, node.now(), node.tunables());
     flap_history const history = history_of(node, at);
-    membership::suspicion_time const bounds = timeout_for(node, at, history);
+    membership::suspicion_time const bounds = timeout_for(node, at, history, node.self().load().value());
     conclude(node, at, member_state::suspect);
     node.suspicions().start(node.table(), at, accusers, bounds, node.now());
     if (is_local) {
@@ -158,14 +158,24 @@ PEERKIT_DECL void transitions::suspect(context node, slot at, std::span<short_id
         node.updates().enqueue(node, at);
     }
     // A closed port would show that the member needs no extra time.
-    if (history.penalty != duration::zero()) node.accusations().send_final_probe(node, at);
+    if (history.penalty != duration::zero() || node.self().load().value() > 1)
+        node.accusations().send_final_probe(node, at);
     node.notify(event_kind::member_suspected, why, at, by == short_id{} ? accusers.front() : by);
 }
 
 PEERKIT_DECL void transitions::on_port_closed(context node, slot at) noexcept {
     if (node.is_live(at)) node.self().load().on_crash(node.now());
-    if (node.table()[at].state == member_state::suspect)
-        node.suspicions().shorten(node.table(), at, timeout_for(node, at, {}));
+    if (node.table()[at].state != member_state::suspect) return;
+    node.suspicions().on_refused(node.table(), at);
+    node.suspicions().shorten(node.table(), at, timeout_for(node, at, {}, 1));
+}
+
+PEERKIT_DECL void transitions::on_load_fallen(context node) noexcept {
+    for (std::uint32_t i = 0; i < node.suspicions().size(); ++i) {
+        slot const at = node.suspicions()[i].subject;
+        node.suspicions().shorten(node.table(), at,
+                                  timeout_for(node, at, history_of(node, at), node.self().load().value()));
+    }
 }
 
 /// The penalty has been decaying since the member last became alive here.
@@ -180,9 +190,10 @@ PEERKIT_DECL flap_history transitions::history_of(const_context node, slot at) n
 }
 
 PEERKIT_DECL membership::suspicion_time transitions::timeout_for(const_context node, slot at,
-                                                                 flap_history const& history) noexcept {
+                                                                 flap_history const& history,
+                                                                 unsigned factor) noexcept {
     auto bounds = node.policies().time_to_refute(node.tunables(), node.table().reachable());
-    for (duration* const time : {&bounds.shortest, &bounds.longest, &bounds.look_gap}) *time = node.stretch(*time);
+    for (duration* const time : {&bounds.shortest, &bounds.longest, &bounds.look_gap}) *time *= factor;
     bounds = node.policies().time_to_refute_for(node.tunables(), {node.table()[at].record(), history}, bounds);
     bounds.look_gap = std::max(bounds.look_gap, node.response_timeout(at));
     return bounds;

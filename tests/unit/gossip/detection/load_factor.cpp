@@ -123,6 +123,23 @@ TEST_CASE("silent members raise the factor until a closed port shows a crash, an
     }
 }
 
+TEST_CASE("a factor that only silent members have raised returns to 1 in one step, and at once after a crash") {
+    for (bool const is_confirmed : {false, true}) {
+        for (bool const has_crash : {false, true}) {
+            loaded_node node;
+            for (std::size_t members = 1; members < 100; ++members) node.load.on_join(members, node.now, node.tuning);
+            for (std::uint64_t member = 1; member <= 3; ++member)
+                node.load.on_silent_member(short_id{member}, node.now, node.tuning);
+            if (is_confirmed) node.slow(1);
+            if (has_crash) node.load.on_crash(node.now);
+            node.wait(1ms);
+            CHECK(node.load.value() == (has_crash && !is_confirmed ? 1 : 12));
+            node.wait(10s);
+            CHECK(node.load.value() == (is_confirmed ? 6 : 1));
+        }
+    }
+}
+
 TEST_CASE("a mass join without slow members ends twenty periods after the last newcomer") {
     loaded_node node;
     for (std::size_t members = 1; members < 100; ++members) node.load.on_join(members, node.now, node.tuning);
