@@ -91,11 +91,13 @@ PEERKIT_DECL void suspicion_set::hurry(member_table const& table, slot subject) 
 PEERKIT_DECL void suspicion_set::shorten(member_table const& table, slot subject,
                                          suspicion_time const& bounds) noexcept {
     suspicion& s = running_[table[subject].suspicion];
+    bool const was_earliest = s.due() == next_;
     s.bounds.look_gap = std::min(s.bounds.look_gap, bounds.look_gap);
     s.bounds.shortest = std::min(s.bounds.shortest, bounds.shortest);
     s.bounds.longest = std::min(s.bounds.longest, bounds.longest);
     s.deadline = std::min(s.deadline, saturating_add(s.start, s.bounds.after(s.accuser_count - 1U)));
     next_ = std::min(next_, s.due());
+    if (was_earliest && s.due() > next_) refresh(); // probes with shorter gaps begin later
 }
 
 PEERKIT_DECL void suspicion_set::stop(member_table& table, slot subject) noexcept {
