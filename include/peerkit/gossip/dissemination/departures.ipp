@@ -51,6 +51,14 @@ PEERKIT_DECL void departures::on_inserted(context node, slot at, bool as_departe
 
 // ---- Merging --------------------------------------------------------------------------------------------------------
 
+PEERKIT_DECL void departures::confirm_local_verdicts(context node) noexcept {
+    if (node.table().count(member_state::dead) == 0) return;
+    for (slot at = 0; at < node.table().end(); ++at) {
+        member& row = node.table()[at];
+        if (row.used && row.locally_dead()) row.set_departure(membership::departure::confirmed);
+    }
+}
+
 PEERKIT_DECL bool departures::merge(context node, byte_view body, short_id sender) {
     auto const received = message::parse(body);
     if (!received) node.refuse_malformed();
