@@ -47,9 +47,10 @@ using contact_rule = std::function<bool(ip_endpoint const&)>;
 
 /// Chooses among the announced addresses of members. The choice is stored in the member's row.
 ///
-/// Every member has one address in use, for everything that is sent to it. At first that is the one `dial_rank` puts
-/// first. An address is proven when the member is heard at it; it stays in use until a probe is answered at another one
-/// only. Rows of members with one address never change and cost nothing.
+/// Every member has one address in use, for everything that is sent to it. At first that is one at which it has
+/// answered or been heard, else one on a shared overlay network, else the one `dial_rank` puts first. An address is
+/// proven when the member is heard at it; it stays in use until a probe is answered at another one only. Probes try
+/// addresses of a better rank. Rows of members with one address never change and cost nothing.
 ///
 /// Addresses that the host does not allow are never used (`member::barred`). Of several addresses those are also left
 /// out that no single node can have (`can_be_reached`), and endpoints that this node announces itself: each virtual
@@ -95,8 +96,8 @@ public:
     PEERKIT_DECL void heard(member& row, announced_address const& from) const noexcept;
     /// What was sent to `where` was answered by the member itself.
     PEERKIT_DECL void answered(member& row, ip_endpoint const& where) const noexcept;
-    /// The member has proven that it is at `where`. That does not change which address is in use.
-    PEERKIT_DECL static void prove(member& row, ip_endpoint const& where) noexcept;
+    /// The member has proven that it is at `where`. That does not replace a proven address.
+    PEERKIT_DECL void prove(member& row, ip_endpoint const& where) const noexcept;
     /// Nothing that was sent to any address was answered.
     PEERKIT_DECL void silent(member& row) const noexcept;
     /// The next address in the order of the record, for a member that is at none of them now.
@@ -118,6 +119,8 @@ private:
     [[nodiscard, gnu::noinline]] PEERKIT_DECL dial_order ordered(member const& row) const noexcept;
     [[nodiscard]] PEERKIT_DECL static std::uint8_t rank_of(dial_order const& order, std::size_t index) noexcept;
     static constexpr std::uint8_t useless = 254;
+    /// The index of the address to use while none is proven.
+    [[nodiscard]] PEERKIT_DECL static std::uint8_t safest(member const& row, dial_order const& order) noexcept;
     /// Chooses the address in use.
     PEERKIT_DECL void choose(member& row) const noexcept;
     PEERKIT_DECL static void use(member& row, std::size_t index) noexcept;

@@ -52,10 +52,19 @@ PEERKIT_DECL void address_book::ask_again(member_table& table) const noexcept {
 PEERKIT_DECL void address_book::choose(member& row) const noexcept {
     if (!row.several) return;
     dial_order const order = ordered(row);
-    if (!row.proven)
-        row.address = order.index[0] & 7U;
-    else if (rank_of(order, row.address) > order.rank[0])
-        row.look = 1;
+    if (!row.proven) row.address = safest(row, order) & 7U;
+    if (rank_of(order, row.address) > order.rank[0]) row.look = 1;
+}
+
+/// A private subnet only looks close: another site may use the same one, whereas an overlay address is unique.
+PEERKIT_DECL std::uint8_t address_book::safest(member const& row, dial_order const& order) noexcept {
+    for (std::size_t i = 0; i < order.size && order.rank[i] != useless; ++i) {
+        if (row.has_answered(order.index[i])) return order.index[i];
+    }
+    for (std::size_t i = 0; i < order.size; ++i) {
+        if (order.rank[i] == shared_overlay_rank) return order.index[i];
+    }
+    return order.index[0];
 }
 
 PEERKIT_DECL void address_book::move(member_table& table, std::vector<ip_prefix> own) {
@@ -78,12 +87,15 @@ PEERKIT_DECL void address_book::heard(member& row, announced_address const& from
         return;
     }
     dial_order const order = ordered(row);
-    if (rank_of(order, from.index) >= rank_of(order, row.address)) return;
+    std::uint8_t const rank = rank_of(order, from.index);
+    if (rank == useless) return;
     // It gets through from there; whether anything gets through to there, a probe will show.
-    if (row.proven)
-        row.look = 1;
-    else
+    if (!row.proven && (!row.has_answered(row.address) || row.has_answered(from.index))) {
         use(row, from.index);
+        choose(row);
+    } else if (rank < rank_of(order, row.address)) {
+        row.look = 1;
+    }
 }
 
 PEERKIT_DECL void address_book::answered(member& row, ip_endpoint const& where) const noexcept {
@@ -92,9 +104,11 @@ PEERKIT_DECL void address_book::answered(member& row, ip_endpoint const& where) 
     if (auto const at = row.record().index_of(where)) use(row, *at);
 }
 
-PEERKIT_DECL void address_book::prove(member& row, ip_endpoint const& where) noexcept {
-    if (auto const at = row.record().index_of(where))
-        row.answered = static_cast<std::uint8_t>((row.answered | 1U << *at) & 255U);
+PEERKIT_DECL void address_book::prove(member& row, ip_endpoint const& where) const noexcept {
+    auto const at = row.record().index_of(where);
+    if (!at) return;
+    row.answered = static_cast<std::uint8_t>((row.answered | 1U << *at) & 255U);
+    if (!row.proven) choose(row);
 }
 
 PEERKIT_DECL void address_book::silent(member& row) const noexcept {

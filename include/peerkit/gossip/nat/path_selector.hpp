@@ -123,9 +123,7 @@ public:
     /// The member acknowledged an address challenge from `where`.
     PEERKIT_DECL void on_challenge_ack(context node, slot at, ip_endpoint const& where);
     /// The member completed a TCP handshake at `where`.
-    static void on_handshake(member& row, ip_endpoint const& where) noexcept {
-        membership::address_book::prove(row, where);
-    }
+    void on_handshake(member& row, ip_endpoint const& where) const noexcept { addresses_.prove(row, where); }
     /// A probe failed on every path.
     void on_probe_failed(member& row) const noexcept { addresses_.silent(row); }
     /// An authenticated datagram came from an address in the member's record.

@@ -70,15 +70,18 @@ TEST_CASE("of a member with one address that is in use, whatever is heard") {
     CHECK(f.table.check_invariants() == 0);
 }
 
-TEST_CASE("at first the address of the best rank is in use; without own subnets the first") {
-    CHECK(fixture{{"198.51.100.7", "100.64.0.7", "192.168.1.7"}, lan_and_overlay}.in_use() == "192.168.1.7");
+TEST_CASE("at first a shared overlay is in use, else the address of the best rank; without own subnets the first") {
+    fixture f{{"198.51.100.7", "100.64.0.7", "192.168.1.7"}, lan_and_overlay};
+    CHECK(f.in_use() == "100.64.0.7"); // another site may have the same private subnet
+    CHECK(f.book.wants_look(f.row()));
+    CHECK(fixture{{"198.51.100.7", "192.168.1.7"}, lan_and_overlay}.in_use() == "192.168.1.7");
     CHECK(fixture{{"198.51.100.7", "100.64.0.7", "192.168.1.7"}}.in_use() == "198.51.100.7");
-    CHECK(fixture{{"198.51.100.7", "100.64.0.7", "192.168.1.7"}, lan_and_overlay}.order() ==
-          texts{"192.168.1.7", "100.64.0.7", "198.51.100.7"});
+    CHECK(f.order(true) == texts{"192.168.1.7", "100.64.0.7", "198.51.100.7"});
 }
 
 TEST_CASE("what answered stays in use until another one answers instead") {
     fixture f{{"192.168.1.7", "100.64.0.7"}, lan_and_overlay};
+    CHECK(f.book.wants_look(f.row()));
     f.book.answered(f.row(), port_9000("100.64.0.7"));
     CHECK(f.in_use() == "100.64.0.7");
     CHECK(f.order() == texts{"100.64.0.7", "192.168.1.7"});
@@ -94,6 +97,7 @@ TEST_CASE("what answered stays in use until another one answers instead") {
 
 TEST_CASE("a member heard at a better address than the one proven is looked for there once") {
     fixture f{{"192.168.1.7", "100.64.0.7"}, lan_and_overlay};
+    CHECK(f.book.wants_look(f.row()));
     f.book.answered(f.row(), port_9000("100.64.0.7"));
     f.hear(port_9000("192.168.1.7"));
     CHECK(f.in_use() == "100.64.0.7"); // hearing is not reaching
@@ -101,26 +105,30 @@ TEST_CASE("a member heard at a better address than the one proven is looked for 
     CHECK_FALSE(f.book.wants_look(f.row()));
 }
 
-TEST_CASE("a member heard at a worse address than the one in use is still tried at the better one first") {
-    fixture f{{"192.168.1.7", "100.64.0.7"}, lan_and_overlay};
-    f.hear(port_9000("100.64.0.7"));
+TEST_CASE("an address at which a member was heard or has answered comes before one that only looks close") {
+    fixture f{{"192.168.1.7", "198.51.100.7"}, lan_and_overlay};
+    f.hear({at("198.51.100.7"), 4444}); // not the port it announces
     CHECK(f.in_use() == "192.168.1.7");
-    CHECK_FALSE(f.book.wants_look(f.row()));
-    f.hear({at("100.64.0.7"), 4444}); // not the port it announces
-    CHECK(f.in_use() == "192.168.1.7");
+    SUBCASE("heard") { f.hear(port_9000("198.51.100.7")); }
+    SUBCASE("answered") { f.book.prove(f.row(), port_9000("198.51.100.7")); }
+    CHECK(f.in_use() == "198.51.100.7");
+    CHECK(f.book.wants_look(f.row()));
 }
 
-TEST_CASE("when nothing answers the best address is in use again") {
+TEST_CASE("when nothing answers, the best address that ever has is in use") {
     fixture f{{"192.168.1.7", "100.64.0.7"}, lan_and_overlay};
     f.book.answered(f.row(), port_9000("100.64.0.7"));
     f.book.silent(f.row());
-    CHECK(f.in_use() == "192.168.1.7");
-    f.hear(port_9000("192.168.1.7"));
+    CHECK(f.in_use() == "100.64.0.7");
+    f.book.answered(f.row(), port_9000("192.168.1.7"));
+    f.book.answered(f.row(), port_9000("100.64.0.7"));
+    f.book.silent(f.row());
     CHECK(f.in_use() == "192.168.1.7");
 }
 
 TEST_CASE("a new record keeps the address in use if it is still announced, wherever it stands now") {
     fixture f{{"192.168.1.7", "100.64.0.7"}, lan_and_overlay};
+    CHECK(f.book.wants_look(f.row()));
     f.book.answered(f.row(), port_9000("100.64.0.7"));
     f.renew({"100.64.0.7", "10.0.0.7", "198.51.100.7"});
     CHECK(f.in_use() == "100.64.0.7");
