@@ -167,7 +167,7 @@ def node_config() -> "list[str]":
 
 
 def metrics() -> "list[str]":
-    text = read("http_api/detail/node_metrics.ipp") + read("http_api/detail/data_routes.ipp")
+    text = read("node/io/node_metrics.ipp") + read("http_api/detail/data_routes.ipp")
     of_process = re.search(r"^inline void write_process\(.*?^}", text, re.M | re.S)
     assert of_process
     total = {"counter": "_total"}

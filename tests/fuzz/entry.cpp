@@ -24,6 +24,7 @@ void try_entry(byte_view body) {
         wire::entry_view::write(again, read->owner(), read->version(), read->key(), read->value(), read->erased());
     require(!part.empty() && equal(again, body) != has_blocks);
     require(body.size() <= limits::entry);
+    require(read->applies_to(read->session()) && (has_blocks || read->session() == 0));
 }
 
 void try_marks(byte_view body) {

@@ -30,7 +30,6 @@ peerkit_add_program_library(peerkit_node_settings
     compose/json_fields.cpp
     compose/json_line.cpp
     compose/network_file.cpp
-    daemon/replaceable_strategy.cpp
     daemon/service_changes.cpp)
 target_link_libraries(peerkit_node_settings PUBLIC peerkit_settings peerkit::api)
 

@@ -4,6 +4,7 @@
 #define PEERKIT_CORE_METRICS_WRITER_HPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/plain_function.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <cstdint>
@@ -25,6 +26,30 @@ enum class metrics_format : std::uint8_t {
 /// Returns the format that a client prefers by its header `Accept`. OpenMetrics only if the header names it.
 [[nodiscard]] PEERKIT_DECL metrics_format accepted_metrics(std::string_view accept) noexcept;
 
+/// The type of a metric family, as in Prometheus.
+enum class metric_type : std::uint8_t { counter, gauge, histogram };
+
+/// A label of a sample.
+struct metric_label {
+    std::string_view name{};
+    std::string_view value{};
+};
+
+/// One sample of a metric. Its views are valid only during the call that receives it.
+struct metric_sample {
+    std::string_view family; ///< such as `peerkit_node_probes`; the samples of a family follow each other
+    /// The family with its suffix: `_total` for a counter, and `_bucket`, `_sum` or `_count` for a histogram, whose
+    /// buckets are cumulative and have their upper bound in the label `le`.
+    std::string_view name;
+    std::string_view help;
+    metric_type type{};
+    std::span<metric_label const> labels;
+    double value = 0;
+};
+
+/// A function that receives samples.
+using metric_visitor = plain_function<metric_sample const&>;
+
 /// Writes metrics, one family after the other. Values of labels are escaped.
 ///
 /// @par Example
@@ -36,10 +61,7 @@ enum class metrics_format : std::uint8_t {
 class metrics_writer {
 public:
     /// A label of a sample.
-    struct label {
-        std::string_view name{};
-        std::string_view value{};
-    };
+    using label = metric_label;
     /// The labels of a sample.
     using labels = std::initializer_list<label>;
 
@@ -47,6 +69,8 @@ public:
     /// @param prefix the beginning of all names, without an underscore at its end
     /// @param format the text format
     PEERKIT_DECL explicit metrics_writer(std::string_view prefix, metrics_format format = metrics_format::prometheus);
+    /// Passes each sample to a function instead of writing text.
+    PEERKIT_DECL metrics_writer(std::string_view prefix, metric_visitor visit);
 
     /// Begins a family of values that go up and down. `help` is written as it is: no line breaks or backslashes.
     PEERKIT_DECL metrics_writer& gauge(std::string_view name, std::string_view help);
@@ -74,15 +98,18 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string text() &&;
 
 private:
-    PEERKIT_DECL metrics_writer& family(std::string_view name, std::string_view suffix, std::string_view type,
+    PEERKIT_DECL metrics_writer& family(std::string_view name, std::string_view suffix, metric_type type,
                                         std::string_view help);
-    PEERKIT_DECL metrics_writer& put(std::string_view suffix, std::string_view value, labels with);
+    PEERKIT_DECL metrics_writer& put(std::string_view suffix, std::string_view text, double value, labels with);
 
     std::string prefix_;
     metrics_format format_;
     std::string text_{};
     std::string name_{};   ///< of the family
     std::string suffix_{}; ///< of its samples
+    std::string help_{};
+    metric_type type_{};
+    metric_visitor visit_{};
 };
 
 PEERKIT_END_NAMESPACE

@@ -274,6 +274,8 @@ public:
     /// `not_running`; those of `wire::check_entry_key`; `entry_too_large` over `limits::entry_value` (800 bytes);
     /// `too_many_entries` over `limits::own_entries` or `limits::own_entry_bytes`
     [[nodiscard]] PEERKIT_DECL result<void> put(std::string_view key, byte_view value, time_point now);
+    /// Does the same for an entry that ends with this session: members drop it as they learn of a restart.
+    [[nodiscard]] PEERKIT_DECL result<void> put_for_session(std::string_view key, byte_view value, time_point now);
     /// Erases an entry of this node.
     /// @par Errors
     /// `not_running`, `core_error::not_found`
@@ -285,7 +287,7 @@ public:
     /// Calls `f(wire::entry_view)` for each entry of a member, in ascending order of the keys.
     template <typename F>
     void for_each_entry(node_id const& owner, F&& f) const {
-        if (slot const at = slot_of(owner); at != no_slot) entries_.store().for_each(at, {}, f);
+        if (slot const at = slot_of(owner); at != no_slot) for_each_entry_at(at, {}, f);
     }
     /// Calls `f(wire::entry_view, bool of_this_run)` for each entry of this node, erased ones included.
     template <typename F>
@@ -297,7 +299,7 @@ public:
     void for_each_entry_with(std::string_view prefix, F&& f) const {
         if (entries_.store().empty()) return;
         table_.for_each([&](slot at, member const& row) {
-            entries_.store().for_each(at, prefix, [&](wire::entry_view const& e) { f(view(at, row), e); });
+            for_each_entry_at(at, prefix, [&](wire::entry_view const& e) { f(view(at, row), e); });
         });
     }
     /// Returns the number of entries of all members, including tombstones.
@@ -442,6 +444,14 @@ protected:
     [[gnu::noinline]] PEERKIT_DECL void check_delay(time_point last_input, time_point now) noexcept;
 
 private:
+    /// Skips the entries of the member's other sessions.
+    template <typename F>
+    void for_each_entry_at(slot owner, std::string_view prefix, F&& f) const {
+        entries_.store().for_each(owner, prefix, [&](wire::entry_view const& entry) {
+            if (entry.applies_to(table_[owner].record().session())) f(entry);
+        });
+    }
+
     struct sender_at {
         short_id key{};
         slot row = no_slot;

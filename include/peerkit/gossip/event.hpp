@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -185,6 +186,19 @@ struct event {
     /// `member_dead`, `member_left` and `member_refuted`, all that were known at the end.
     [[nodiscard]] std::span<short_id const> accuser_list() const noexcept { return {accusers.data(), accuser_count}; }
 };
+
+/// Returns an event as one line for a log, such as "dead a2e83f7a0c1d4b5e at 10.0.0.7:9000 (suspicion expired)". The
+/// wording may change between releases.
+[[nodiscard]] inline std::string to_string(event const& e) {
+    std::string line{to_string(e.kind)};
+    if (e.subject != node_id{}) line += ' ' + peerkit::to_string(e.subject.short_id());
+    if (!e.key.view().empty()) line.append(" key ").append(e.key.view());
+    if (e.where) line += " at " + e.where.to_string();
+    if (e.by != short_id{} && e.by != e.subject.short_id()) line += " by " + peerkit::to_string(e.by);
+    if (e.count != 0) line += " count " + std::to_string(e.count);
+    if (e.why != cause::none) line.append(" (").append(to_string(e.why)).append(")");
+    return e.what ? line + ": " + e.what->message() : line;
+}
 
 namespace detail {
 

@@ -23,7 +23,7 @@ namespace gossip {
 /// How a member has changed between the beginning and the end of a batch.
 enum class change_kind : std::uint8_t {
     joined,   ///< it was no member before and is one now
-    updated,  ///< it announced a changed description, or was away for a moment
+    updated,  ///< it announced a changed description, restarted, or was away for a moment
     departed, ///< it was a member before; it is dead now or has left
 };
 
@@ -74,7 +74,7 @@ public:
     void add(event const& e, time_point now) {
         bool const up = e.kind == event_kind::member_up;
         bool const gone = e.kind == event_kind::member_dead || e.kind == event_kind::member_left;
-        if (!up && !gone && e.kind != event_kind::member_updated) return;
+        if (!up && !gone && e.kind != event_kind::member_updated && e.kind != event_kind::member_restarted) return;
         if (entries_.empty()) first_ = now;
         last_ = now;
         auto const found =

@@ -87,6 +87,7 @@ public:
     [[nodiscard]] std::optional<byte_view> entry(std::string_view key) const noexcept {
         auto const held = entries_ == nullptr ? membership::entry_store::none : entries_->find(at_, key);
         if (held == membership::entry_store::none || (*entries_)[held].erased()) return std::nullopt;
+        if (!(*entries_)[held].applies_to(record().session())) return std::nullopt;
         return (*entries_)[held].value();
     }
 

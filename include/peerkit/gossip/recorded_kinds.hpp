@@ -58,6 +58,7 @@ enum class input_kind : std::uint8_t {
     drain = 38,
     prune = 39,
     bulk_request = 40,
+    put_for_session = 41,
 };
 
 /// Returns the kind in words, such as "discovery failed".
@@ -86,6 +87,7 @@ enum class input_kind : std::uint8_t {
     case input_kind::respond: return "respond";
     case input_kind::decline: return "decline";
     case input_kind::put: return "put";
+    case input_kind::put_for_session: return "put for session";
     case input_kind::erase: return "erase";
     case input_kind::contact: return "contact";
     case input_kind::kept: return "kept";

@@ -256,6 +256,13 @@ template <typename Executor>
     co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
 }
 
+template <typename Executor>
+[[nodiscard]] asio::awaitable<void> pause_till(Executor executor, std::shared_ptr<stop_state> const& stop,
+                                               time_point until) {
+    return pause_until_either(std::move(executor), stop, stop,
+                              std::chrono::steady_clock::time_point{until.time_since_epoch()});
+}
+
 } // namespace detail
 
 /// Waits until a point in time, or until `stop` is stopped.

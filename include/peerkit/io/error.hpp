@@ -67,6 +67,9 @@ enum class net_error : std::uint16_t {
     no_report, ///< A `ttl_check` got no report in time; position is its time to live in milliseconds.
 
     handler_lagged, ///< The queue of a coroutine handler overflowed; position is the number of dropped calls.
+
+    not_settled, ///< The membership was still changing at the timeout.
+    forked,      ///< A `node_thread` was used in a child process, which does not have its thread.
 };
 
 } // namespace net
@@ -117,6 +120,8 @@ struct domain_of<net::net_error> {
         {values_unkept, "no member has space for the shared map values of a departed writer", count},
         {no_report, "the service has not reported its health", milliseconds},
         {handler_lagged, "a coroutine handler is too slow and missed calls", count},
+        {not_settled, "the membership has not settled"},
+        {forked, "the node's thread does not exist in this process; create the node after fork() or daemon()"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("net");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -122,8 +122,9 @@ public:
     }
     /// Lets a strategy do what it does when a node leaves, such as removing the node from a registry, for at most
     /// `limit`. All other runs of this driver are abandoned: their strategies are not resumed any more.
+    /// @returns whether the strategy succeeded in time
     template <discovery::DiscoveryStrategy S>
-    [[nodiscard]] asio::awaitable<void> say_farewell(S& strategy, discovery::notice_handler tell, duration limit) {
+    [[nodiscard]] asio::awaitable<bool> say_farewell(S& strategy, discovery::notice_handler tell, duration limit) {
         return end_with(discovery::strategy_ref{&strategy}, std::move(tell), limit);
     }
 
@@ -145,7 +146,7 @@ private:
     [[nodiscard]] asio::awaitable<discovery_end> run_from(discovery::strategy_ref strategy, discovery::step next,
                                                           discovery::notice_handler tell,
                                                           partial_answer_handler on_partial);
-    [[nodiscard]] asio::awaitable<void> end_with(discovery::strategy_ref strategy, discovery::notice_handler tell,
+    [[nodiscard]] asio::awaitable<bool> end_with(discovery::strategy_ref strategy, discovery::notice_handler tell,
                                                  duration limit);
     void abandon_all() { std::exchange(abandoned_, std::make_shared<stop_state>())->stop(); }
     /// False if the ticket is in use.
@@ -302,13 +303,14 @@ asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discover
 }
 
 template <Resolver Lookup>
-asio::awaitable<void> basic_discovery_driver<Lookup>::end_with(discovery::strategy_ref strategy,
+asio::awaitable<bool> basic_discovery_driver<Lookup>::end_with(discovery::strategy_ref strategy,
                                                                discovery::notice_handler tell, duration limit) {
     abandon_all();
     unwatch();
     auto const alive = this->shared_from_this();
     watchdog const guard{executor_, stop_, limit, [alive] { alive->abandon_all(); }};
-    co_await run_from(strategy, strategy.farewell(clock_.now()), std::move(tell), nullptr);
+    discovery_end const end = co_await run_from(strategy, strategy.farewell(clock_.now()), std::move(tell), nullptr);
+    co_return end.answer.has_value();
 }
 
 template <Resolver Lookup>

@@ -31,6 +31,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -88,13 +89,16 @@ private:
     std::vector<node_id> returned_;
 };
 
-/// The labels that `key_owners` uses for placement. They must be the same on all members.
+/// How `key_owners` places keys. These options must be the same on all members.
 struct owner_options {
     /// A member with weight 3 gets three times as many keys as one with weight 1, and weight 0 gets none. The weight is
     /// 1 if the label is missing or is not a number up to 100.
     std::string weight_label{};
     /// A key's first owners are spread across as many zones as possible.
     std::string zone_label{};
+    /// Hash members' names instead of their ids, so that a node without an identity file gets the same keys after a
+    /// restart. Of several members with one name, only the one that started last owns keys.
+    bool by_name = false;
 };
 
 /// Maps keys to members by rendezvous hashing, a form of consistent hashing, and routes requests to a key's owners. It
@@ -146,8 +150,9 @@ public:
     }
 
     /// Sets the handler that runs when members join, depart or return, so that the program can rebalance its data.
-    /// Suspicion alone moves no keys. Replaces any previous handler. Set `node_config::wait_for_room` if the handler
-    /// sends many messages.
+    /// The first call comes once this object is `ready`, and reports every owner as new. So a handler that follows the
+    /// calls ends up with exactly the keys that `has` reports. Suspicion alone moves no keys. Replaces any previous
+    /// handler. Set `node_config::wait_for_room` if the handler sends many messages.
     /// @par Example
     /// @code
     /// owners.on_moved([&](net::moved_keys const& moved) {
@@ -276,16 +281,12 @@ private:
             is_stale_ = true;
             if (on_moved_ && may_have_missed_keys(e.kind) && std::ranges::find(returned_, e.subject) == returned_.end())
                 returned_.push_back(e.subject);
-            if (!on_moved_ || std::exchange(is_report_posted_, true)) return;
-            // Posted, so that a burst of events yields one report.
-            detail::post_task(node->executor(), [weak = weak_from_this()] {
-                if (auto const self = weak.lock(); self && !self->stop->stopped()) self->report();
-            });
+            schedule_report();
         }
         void set_moved_handler(moved_handler handler) {
-            refresh();
-            reported_ = placement_;
+            if (!on_moved_) reported_ = {};
             on_moved_ = std::move(handler);
+            schedule_report();
         }
         /// Needed because requests in flight keep this object alive after its `key_owners` is gone.
         void clear_moved_handler() noexcept { on_moved_ = nullptr; }
@@ -306,6 +307,21 @@ private:
             using enum gossip::event_kind;
             return kind == member_restarted || kind == member_refuted || kind == member_dead || kind == member_left ||
                    kind == member_removed;
+        }
+        void schedule_report() {
+            if (!on_moved_ || !node || !node->running() || std::exchange(is_report_posted_, true)) return;
+            // Posted, so that a burst of events yields one report.
+            detail::post_task(node->executor(), [weak = weak_from_this()] {
+                auto const self = weak.lock();
+                if (!self || self->stop->stopped()) return;
+                if (self->node->knows_members()) return self->report();
+                self->node->spawn(report_when_ready(self));
+            });
+        }
+        /// A node that finds nobody becomes ready without an event.
+        [[nodiscard]] static asio::awaitable<void> report_when_ready(std::shared_ptr<owner_cache> self) {
+            auto const known = co_await wait_until_ready(self, never);
+            if (known && !self->stop->stopped()) self->report();
         }
         void refresh() {
             if (!node) {
@@ -330,14 +346,28 @@ private:
             std::ranges::sort(ids_);
             std::ranges::sort(unsuspected);
             ranked_ = placement_ = {};
+            if (options_.by_name) keep_latest_of_each_name();
             for (node_id const& id : ids_) {
-                bool const has_labels = !options_.weight_label.empty() || !options_.zone_label.empty();
-                description const about = has_labels ? node->find(id)->about : description{};
+                bool const needs_description =
+                    options_.by_name || !options_.weight_label.empty() || !options_.zone_label.empty();
+                description const about = needs_description ? node->find(id)->about : description{};
                 std::uint32_t const weight = parse_weight(about.label_value(options_.weight_label).value_or(""));
                 std::string_view const zone = about.label_value(options_.zone_label).value_or("");
-                placement_.add(id, weight, zone);
-                ranked_.add(id, weight, zone, !std::ranges::binary_search(unsuspected, id));
+                std::string_view const name = options_.by_name ? about.name : std::string_view{};
+                placement_.add(id, weight, zone, false, name);
+                ranked_.add(id, weight, zone, !std::ranges::binary_search(unsuspected, id), name);
             }
+        }
+        /// A node that restarts with a new identity overlaps with its former self, until that is declared dead.
+        void keep_latest_of_each_name() {
+            std::map<std::string, std::pair<std::uint64_t, node_id>> latest;
+            for (node_id const& id : ids_) {
+                if (auto const member = node->find(id))
+                    latest[member->name] = std::max(latest[member->name], std::pair{member->incarnation, id});
+            }
+            ids_.clear();
+            for (auto const& [name, member] : latest) ids_.push_back(member.second);
+            std::ranges::sort(ids_);
         }
         [[nodiscard]] static std::uint32_t parse_weight(std::string_view label) noexcept {
             auto const weight = peerkit::detail::parse_decimal(label);

@@ -21,6 +21,7 @@
 #include <peerkit/http/any_http_client.hpp>
 #include <peerkit/io/any_resolver.hpp>
 #include <peerkit/io/datagram_transport.hpp>
+#include <peerkit/io/interfaces.hpp>
 #include <peerkit/io/listen_options.hpp>
 #include <peerkit/net/local_link.hpp>
 #include <peerkit/node/candidate_gate.hpp>
@@ -31,6 +32,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -80,6 +82,9 @@ struct node_config {
     /// `net::advertised_addresses`; set them if other nodes reach this one at an address that this machine does not
     /// know.
     description self{};
+    /// Returns whether the node may announce an address of this machine; empty: any. Has no effect if `self` has
+    /// addresses or `listen` names one. If it allows none, `create` fails with `net_error::no_address`.
+    std::function<bool(interface_address const&)> may_advertise{};
     /// Announce other addresses when network interfaces change, unless `self` has addresses. Has no effect if `listen`
     /// names one address.
     bool follow_interfaces = true;

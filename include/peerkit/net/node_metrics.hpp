@@ -17,6 +17,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
+/// Calls `visit` for each sample of the metrics that `metrics_text` returns, so that they can feed an existing registry.
+/// Call it on the node's executor.
+/// @par Example
+/// @code
+/// net::visit_metrics(node, [](metric_sample const& m) { log(m.name, m.value); });
+/// @endcode
+PEERKIT_DECL void visit_metrics(node_base const& of, metric_visitor visit);
+
 /// Returns all metrics of a node. docs/reference/metrics.md lists them. Call it on the node's executor.
 /// @par Example
 /// @code
@@ -45,7 +53,7 @@ std::string metrics_text(node_base const&, metrics_format, std::chrono::system_c
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/http_api/detail/node_metrics.ipp>
+#    include <peerkit/node/io/node_metrics.ipp>
 #endif
 
 #endif

@@ -64,6 +64,9 @@ consteval bool ends_with_set_up() {
 /// finish before they are destroyed. Maps, topics and owners may outlive this object. Do not destroy it on the node's
 /// own thread.
 ///
+/// Threads do not survive `fork` or `daemon`, so create the node afterwards. In a child process, `start` fails with
+/// `net_error::forked`, other calls into the node throw it as a `std::system_error`, and the destructor does nothing.
+///
 /// @par Thread safety
 /// All functions may be called on any thread. If several threads call `poll`, message handlers run concurrently, while
 /// the event and notice handlers, each subscription and each watcher still get one call at a time, in order.
@@ -103,8 +106,9 @@ public:
     }
     /// Starts a node that `create` returned.
     /// @par Errors
-    /// those of `node_base::start`
+    /// those of `node_base::start`; `net_error::forked`
     [[nodiscard]] result<void> start() {
+        if (runner_->is_forked()) return fail(net_error::forked);
         return call([this](Node& n) {
             runner_->start_collecting();
             return n.start();
@@ -180,7 +184,11 @@ public:
     /// @par Errors
     /// `net_error::not_joined` on timeout; `net_error::stopped`
     [[nodiscard]] result<void> wait_joined(duration timeout) {
-        return runner_->call([&runner = *runner_, timeout] { return runner.wait_joined(timeout); });
+        return call([&](Node& n) { return n.async_joined(timeout); });
+    }
+    /// Waits until the membership has settled; see `node_base::async_settled`.
+    [[nodiscard]] result<void> wait_settled(duration timeout) {
+        return call([&](Node& n) { return n.async_settled(timeout); });
     }
 
     /// Returns all members, dead ones included. Never waits for the node; the list is at most a second old.
@@ -224,6 +232,9 @@ public:
     [[nodiscard]] result<void> put(std::string_view key, payload_view value) {
         return call([&](Node& n) { return n.put(key, value); });
     }
+    [[nodiscard]] result<void> put_for_session(std::string_view key, payload_view value) {
+        return call([&](Node& n) { return n.put_for_session(key, value); });
+    }
     [[nodiscard]] result<void> erase(std::string_view key) {
         return call([&](Node& n) { return n.erase(key); });
     }
@@ -259,6 +270,11 @@ public:
         detail::reject_handler<Handler, gossip::event const&>();
     }
     /// @endcond
+    /// Has `poll` call the handler with the members that match a query, and again when they have changed; see
+    /// `node_base::watch`. The query's `where` runs on the node's thread.
+    [[nodiscard]] subscription watch(gossip::member_query which, members_handler handler) {
+        return runner_->watch(std::move(which), std::move(handler));
+    }
     /// Sets the function that `poll` calls for every notice; see `node_base::on_notice`. An exception in a message
     /// handler becomes such a notice. The latest 1,024 notices are kept, including those from before this call, and one
     /// with `net_error::handler_lagged` says how many were dropped. Replaces a notice handler set on the node itself.

@@ -224,10 +224,12 @@ private:
 
         [[nodiscard]] node_id id() const override { return id_; }
         [[nodiscard]] result<void> put(std::string_view entry, byte_view value) override {
-            return node_ ? node_->put(entry, value) : fail(net_error::stopped);
+            if (!node_) return fail(net_error::stopped);
+            if (auto const running = node_->check_running(); !running) return running;
+            return node_->put(entry, value);
         }
         void erase(std::string_view entry) override {
-            if (node_) (void)node_->erase(entry); // fails only if the node has left
+            if (node_ && node_->check_running()) (void)node_->erase(entry); // fails only if the node has left
         }
         [[nodiscard]] std::optional<std::vector<std::byte>> get(node_id const& owner,
                                                                 std::string_view entry) const override {

@@ -168,6 +168,8 @@ public:
 
     /// @copydoc gossip::engine_core::put
     [[nodiscard]] PEERKIT_DECL result<void> put(std::string_view key, byte_view value, time_point now);
+    /// @copydoc gossip::engine_core::put_for_session
+    [[nodiscard]] PEERKIT_DECL result<void> put_for_session(std::string_view key, byte_view value, time_point now);
     /// @copydoc gossip::engine_core::erase
     [[nodiscard]] PEERKIT_DECL result<void> erase(std::string_view key, time_point now);
     /// Returns a member's entry, if it exists. The view is valid until the next non-const call.

@@ -208,6 +208,7 @@ namespace detail {
     case prune:
     case force_leave: return text.append(" " + to_string(in.get<node_id>().short_id()));
     case put:
+    case put_for_session:
     case erase: return text.append(" '" + detail::shortened(in.text()) + "'");
     case start:
     case tick:

@@ -229,6 +229,7 @@ private:
         case respond: return call(&to::respond, in);
         case decline: return call(&to::decline, in);
         case put: return call(&to::put, in);
+        case put_for_session: return call(&to::put_for_session, in);
         case erase: return call(&to::erase, in);
         case contact: return call(&to::contact, in);
         case kept: return call(&to::on_kept, in);

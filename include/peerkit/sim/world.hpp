@@ -251,7 +251,10 @@ public:
     /// Returns the name that the node was started with.
     [[nodiscard]] std::string const& name_of(node_index i) const noexcept { return residents_[i].self.name; }
     /// Returns the first address of the node and its port.
-    [[nodiscard]] ip_endpoint const& endpoint_of(node_index i) const noexcept { return residents_[i].self.where; }
+    /// For a node that does not exist yet, that is the address it will get.
+    [[nodiscard]] ip_endpoint endpoint_of(node_index i) const noexcept {
+        return i < size() ? residents_[i].self.where : population<Node>::endpoint_of(i);
+    }
     /// Returns the node with that id; `nobody` if there never was one.
     [[nodiscard]] node_index index_of(node_id const& id) const noexcept { return residents_.index_of(id); }
     /// Returns the highest incarnation that the node ever used.

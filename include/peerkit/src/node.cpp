@@ -36,6 +36,7 @@
 #include <peerkit/node/io/node_base.ipp>
 #include <peerkit/node/io/node_id_file.ipp>
 #include <peerkit/node/io/node_logger.ipp>
+#include <peerkit/node/io/node_metrics.ipp>
 #include <peerkit/node/io/node_runner.ipp>
 #include <peerkit/node/io/node_runtime.ipp>
 #include <peerkit/node/io/read_config.ipp>

@@ -128,7 +128,8 @@ public:
     /// Returns address `i` with its port, or with the gossip port if it has none. Returns an empty endpoint if there is
     /// no such address.
     [[nodiscard]] PEERKIT_DECL ip_endpoint gossip_endpoint(std::size_t i) const noexcept;
-    /// Returns the preferred address with its port; an empty endpoint if there are no addresses.
+    /// Returns the first announced address with its port; an empty endpoint if there are no addresses. It need not be
+    /// reachable from this node: send to `member_view::endpoint` instead.
     [[nodiscard]] constexpr ip_endpoint first_endpoint() const noexcept {
         std::byte const* const from = data_ + addresses_offset();
         if (from[0] == std::byte{0}) return {};
@@ -153,6 +154,11 @@ public:
     [[nodiscard]] constexpr byte_view run_key() const noexcept {
         auto const run = find_block(blocks(), run_block::type);
         return run ? run->subspan(2, run_block::key_size) : byte_view{};
+    }
+    /// Returns a number that identifies the node's present run: the start of `run_key`, or 0 if there is none.
+    [[nodiscard]] std::uint64_t session() const noexcept {
+        byte_view const key = run_key();
+        return key.empty() ? 0 : load_big<std::uint64_t>(key.data());
     }
     /// Returns true if the record revokes the identity of the node for good.
     [[nodiscard]] constexpr bool revoked() const noexcept {

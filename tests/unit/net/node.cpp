@@ -569,7 +569,7 @@ TEST_CASE("what one node puts the others hold, are told of by the beginning of i
     node a = make(loop.get_executor(), quick("a"));
     node b = make(loop.get_executor(), quick("b", {a.local()}));
     using peerkit::as_bytes;
-    CHECK(a.put("shard/1", as_bytes("ready")).error() == peerkit::net::net_error::not_started);
+    CHECK(a.put("shard/1", std::string(801, 'x')).error() == peerkit::gossip::gossip_error::entry_too_large);
     names_list told;
     b.on_entry("shard/", [&](peerkit::net::entry_change const& c) {
         CHECK(c.owner == a.id());

@@ -158,3 +158,19 @@ TEST_CASE("a node refuses requests whose handler was removed") {
     REQUIRE_FALSE(answer);
     CHECK(answer.error() == peerkit::gossip::gossip_error::request_refused);
 }
+
+TEST_CASE("a node advertises only the addresses that the application allows") {
+    asio::io_context loop;
+    auto const create = [&](bool allows_loopback) {
+        node_config config = quick("a");
+        config.listen.address = peerkit::ip_address::v4(0, 0, 0, 0);
+        config.may_advertise = [allows_loopback](peerkit::net::interface_address const& nic) {
+            return allows_loopback && nic.address.is_loopback();
+        };
+        return node::create(loop.get_executor(), std::move(config));
+    };
+    CHECK(create(false).error() == peerkit::net::net_error::no_address);
+    auto const local = create(true);
+    REQUIRE(local);
+    for (auto const& advertised : local->advertised()) CHECK(advertised.address.is_loopback());
+}

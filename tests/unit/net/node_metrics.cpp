@@ -7,7 +7,9 @@
 #include <asio/io_context.hpp>
 #include <doctest/doctest.h>
 
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 using namespace net_test;
@@ -89,4 +91,25 @@ TEST_CASE("the metrics of the process are written only if they are asked for, be
     CHECK(has(text, "process_start_time_seconds 1.5"));
     CHECK(has(text, "# TYPE process_cpu_seconds counter"));
     CHECK(text.find("# EOF") == text.size() - 6);
+}
+
+TEST_CASE("visited samples are those of the text, with their types") {
+    using peerkit::metric_type;
+    asio::io_context loop;
+    node a = make(loop.get_executor(), quick("a"));
+    REQUIRE(a.start());
+    std::string const text = metrics_text(a);
+    std::map<std::string, std::pair<metric_type, double>> totals;
+    peerkit::net::visit_metrics(a, [&](peerkit::metric_sample const& sample) {
+        std::string series{sample.name};
+        if (!sample.labels.empty()) series.append("{").append(sample.labels[0].name);
+        CHECK(text.find('\n' + series) != std::string::npos);
+        CHECK(text.find(sample.help) != std::string::npos);
+        auto& [type, total] = totals[std::string{sample.family}];
+        type = sample.type;
+        total += sample.value;
+    });
+    CHECK(totals.at("peerkit_node_members") == std::pair{metric_type::gauge, 1.0});
+    CHECK(totals.at("peerkit_node_probes") == std::pair{metric_type::counter, 0.0});
+    CHECK(totals.at("peerkit_node_round_trip_seconds").first == metric_type::histogram);
 }

@@ -198,3 +198,18 @@ TEST_CASE("a node_thread takes an announcement handler with constructor argument
     CHECK(closed.wait_joined(patience));
     CHECK(closed.call([&](closed_node& n) { return n.find(allowed.id()).has_value(); }));
 }
+
+TEST_CASE("poll delivers the latest members of a watch, until it ends") {
+    pair_of_threads s;
+    REQUIRE(s.a.wait_settled(patience));
+    std::vector<std::size_t> sizes;
+    auto watch = s.a.watch({.entry = "ready"}, [&](auto const& members) { sizes.push_back(members.size()); });
+    CHECK(polled_until({&s.a}, [&] { return sizes == std::vector<std::size_t>{0}; }));
+    CHECK(s.b.put_for_session("ready", ""));
+    CHECK(polled_until({&s.a}, [&] { return sizes.back() == 1; }));
+    CHECK(s.a.put("ready", ""));
+    std::this_thread::sleep_for(100ms);
+    watch.reset();
+    s.a.poll(100ms);
+    CHECK(sizes.size() == 2);
+}

@@ -240,6 +240,11 @@ net::local_link_maker make_link(run_settings const& settings) {
     return net::mdns_on_link(std::move(presence));
 }
 
+bool is_same_strategy(discovery_settings const& left, discovery_settings const& right) {
+    return to_string(left.strategy) == to_string(right.strategy) && left.port == right.port &&
+           left.translations == right.translations;
+}
+
 net::any_http_client make_http(asio::any_io_executor const& executor, run_settings const& settings) {
     return net::http_client{executor, {}, make_resolver(executor, settings)};
 }

@@ -30,6 +30,10 @@ peerkit::discovery::any_strategy make_strategy(run_settings const& settings);
 /// Whoever looks for others on the local link is found there, too; empty where the strategy does not.
 peerkit::net::local_link_maker make_link(run_settings const& settings);
 
+/// Whether both settings make the same strategy. Strategies read their files (peer lists, tokens, certificates) when
+/// they use them, so the contents of those files do not matter here.
+bool is_same_strategy(discovery_settings const& left, discovery_settings const& right);
+
 /// Empty where no name server was given: the system's resolver is used. @throws refusal
 peerkit::net::any_resolver make_resolver(asio::any_io_executor const& executor, run_settings const& settings);
 

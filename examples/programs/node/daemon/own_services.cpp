@@ -87,7 +87,7 @@ void own_services::start(net::node_base& of) {
     follow();
 }
 
-std::vector<std::string> own_services::reload(run_settings const& settings, std::optional<std::string_view> registry) {
+std::vector<std::string> own_services::reload(run_settings const& settings, bool keeps_strategy) {
     sources next{settings.self, settings.checks, now_.changes};
     std::vector<std::string> transient;
     std::erase_if(next.changes.added, [&](auto const& one) {
@@ -100,9 +100,12 @@ std::vector<std::string> own_services::reload(run_settings const& settings, std:
     description self = node_->self();
     self.roles = settings.self.roles;
     self.capabilities = settings.self.capabilities;
+    self.labels = now_.labels();
+    auto const registry = node_->self().label_value(node::registry_label);
+    bool const is_from_strategy = registry && registry != self.label_value(node::registry_label);
     self.labels = next.labels();
     // With too many labels, the others win.
-    if (registry) static_cast<void>(set_label(self, node::registry_label, *registry));
+    if (keeps_strategy && is_from_strategy) static_cast<void>(set_label(self, node::registry_label, *registry));
     apply(std::move(next), std::move(self));
     return ended;
 }

@@ -34,9 +34,9 @@ public:
     void start(peerkit::net::node_base& of);
 
     /// Announces what new settings say. Ends the changes that they overrule, and services that are not kept.
-    /// @param registry the value of the label that the discovery strategy sets, if any
+    /// @param keeps_strategy whether the discovery strategy stays, and with it the `registry` label that it has set
     /// @returns the changes that have ended, such as "the service web" @throws refusal
-    std::vector<std::string> reload(run_settings const& settings, std::optional<std::string_view> registry);
+    std::vector<std::string> reload(run_settings const& settings, bool keeps_strategy);
 
     /// Lets `edit` work on a copy of the changes, then stores and announces them. @throws refusal
     void change(std::function<void(service_changes&)> const& edit);

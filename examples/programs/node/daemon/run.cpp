@@ -7,7 +7,6 @@
 #include "event_handlers.hpp"
 #include "held_data.hpp"
 #include "hosted_registry.hpp"
-#include "live_discovery.hpp"
 #include "memory.hpp"
 #include "notice_log.hpp"
 #include "own_services.hpp"
@@ -115,7 +114,6 @@ private:
         if (settings_.registry.role) host_registry();
         peerkit::net::node_config config = make_config(loop_.get_executor(), settings_);
         config.store = make_store(settings_);
-        discovery_.attach(config);
         config.self = services_->at_start();
         config.self.api_port = open_ports(config.self);
         if (recorder_) config.recorder = &*recorder_;
@@ -245,12 +243,6 @@ private:
             await_reload_signal();
         });
     }
-    /// @returns what commands had changed and is now undone @throws refusal
-    std::vector<std::string> reload_description(run_settings const& fresh, bool replaces_strategy) {
-        peerkit::description const now = node_.self();
-        bool const keeps_registry = discovery_.owns_registry_label() && !replaces_strategy;
-        return services_->reload(fresh, keeps_registry ? now.label_value(peerkit::node::registry_label) : std::nullopt);
-    }
     /// @returns what has changed, or why the settings stay as they were
     peerkit::net::api_answer reload() {
         try {
@@ -260,10 +252,10 @@ private:
             std::vector<std::string> const deferred = defer_to_restart(settings_, fresh, *now.given);
             std::optional<peerkit::discovery::any_strategy> strategy;
             if (!is_same_strategy(settings_.discovery, fresh.discovery)) strategy = make_strategy(fresh);
-            std::vector<std::string> undone = reload_description(fresh, strategy.has_value());
-            if (strategy) discovery_.replace(node_, std::move(*strategy), make_link(fresh), reporter_);
+            std::vector<std::string> undone = services_->reload(fresh, !strategy);
+            // These fail only if the node has stopped.
+            (void)(strategy ? node_.set_discovery(std::move(*strategy), make_link(fresh)) : node_.look_for_peers());
             settings_.discovery = fresh.discovery;
-            (void)node_.look_for_peers();
             reporter_.set_level(fresh.level);
             if (api_) api_->set_token(fresh.api_token);
             if (metrics_) metrics_->set_token(fresh.api_token);
@@ -385,7 +377,6 @@ private:
     std::string name_;
     reporter reporter_;
     notice_log notices_{settings_, reporter_};
-    live_discovery discovery_;
     process::quiet_signals quiet_{loop_, [this](std::string const& text) { reporter_.log(log_level::info, text); }};
     process::descriptor_watch descriptors_{
         loop_, [this](std::string const& text) { reporter_.log(log_level::warning, text); }};

@@ -61,39 +61,42 @@ PEERKIT_DECL metrics_format accepted_metrics(std::string_view accept) noexcept {
 PEERKIT_DECL metrics_writer::metrics_writer(std::string_view prefix, metrics_format format)
     : prefix_{prefix}, format_{format} {}
 
+PEERKIT_DECL metrics_writer::metrics_writer(std::string_view prefix, metric_visitor visit)
+    : prefix_{prefix}, format_{}, visit_{std::move(visit)} {}
+
 PEERKIT_DECL metrics_writer& metrics_writer::gauge(std::string_view name, std::string_view help) {
-    return family(name, "", "gauge", help);
+    return family(name, "", metric_type::gauge, help);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::counter(std::string_view name, std::string_view help) {
-    return family(name, "_total", "counter", help);
+    return family(name, "_total", metric_type::counter, help);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::info(std::string_view help, labels with) {
-    family("", "_info", format_ == metrics_format::open_metrics ? "info" : "gauge", help);
+    family("", "_info", metric_type::gauge, help);
     return sample(1, with);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::histogram(std::string_view name, std::string_view help,
                                                        std::span<duration const> bounds,
                                                        std::span<std::uint64_t const> counts, duration sum) {
-    family(name, "", "histogram", help);
+    family(name, "", metric_type::histogram, help);
     std::uint64_t all = 0;
     for (std::size_t i = 0; i < counts.size(); ++i) {
         all += counts[i];
         std::string const bound = i < bounds.size() ? detail::seconds_text(bounds[i]) : "+Inf";
-        put("_bucket", std::to_string(all), {{"le", bound}});
+        put("_bucket", std::to_string(all), static_cast<double>(all), {{"le", bound}});
     }
-    put("_sum", detail::seconds_text(sum), {});
-    return put("_count", std::to_string(all), {});
+    put("_sum", detail::seconds_text(sum), std::chrono::duration<double>{sum}.count(), {});
+    return put("_count", std::to_string(all), static_cast<double>(all), {});
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::sample(std::uint64_t value, labels with) {
-    return put(suffix_, std::to_string(value), with);
+    return put(suffix_, std::to_string(value), static_cast<double>(value), with);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::seconds(duration value, labels with) {
-    return put(suffix_, detail::seconds_text(value), with);
+    return put(suffix_, detail::seconds_text(value), std::chrono::duration<double>{value}.count(), with);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::set_prefix(std::string_view prefix) {
@@ -106,19 +109,32 @@ PEERKIT_DECL std::string metrics_writer::text() && {
     return std::move(text_);
 }
 
-PEERKIT_DECL metrics_writer& metrics_writer::family(std::string_view name, std::string_view suffix,
-                                                    std::string_view type, std::string_view help) {
+PEERKIT_DECL metrics_writer& metrics_writer::family(std::string_view name, std::string_view suffix, metric_type type,
+                                                    std::string_view help) {
     name_ = prefix_;
     if (!name.empty()) (name_ += '_') += name;
     suffix_ = suffix;
+    type_ = type;
+    if (visit_) {
+        help_ = help;
+        return *this;
+    }
+    constexpr std::array<std::string_view, 3> type_names{"counter", "gauge", "histogram"};
+    bool const is_info = suffix == "_info" && format_ == metrics_format::open_metrics;
     // A family of OpenMetrics has the name without the suffix.
     std::string const called = format_ == metrics_format::open_metrics ? name_ : name_ + suffix_;
     ((((text_ += "# HELP ") += called) += ' ') += help) += '\n';
-    ((((text_ += "# TYPE ") += called) += ' ') += type) += '\n';
+    ((((text_ += "# TYPE ") += called) += ' ') += is_info ? "info" : type_names[static_cast<std::size_t>(type)]) +=
+        '\n';
     return *this;
 }
 
-PEERKIT_DECL metrics_writer& metrics_writer::put(std::string_view suffix, std::string_view value, labels with) {
+PEERKIT_DECL metrics_writer& metrics_writer::put(std::string_view suffix, std::string_view text, double value,
+                                                 labels with) {
+    if (visit_) {
+        visit_({name_, name_ + std::string{suffix}, help_, type_, with, value});
+        return *this;
+    }
     (text_ += name_) += suffix;
     char before = '{';
     for (label const& one : with) {
@@ -128,7 +144,7 @@ PEERKIT_DECL metrics_writer& metrics_writer::put(std::string_view suffix, std::s
         before = ',';
     }
     if (before == ',') text_ += '}';
-    ((text_ += ' ') += value) += '\n';
+    ((text_ += ' ') += text) += '\n';
     return *this;
 }
 

@@ -42,8 +42,12 @@ public:
     /// a look-up as much as a node does.
     /// @param zone the order of a key takes the zones in turn, so that its first nodes are in different ones. A node
     /// without a zone is a zone by itself.
-    void add(node_id const& id, std::uint32_t weight, std::string_view zone, bool last = false) {
-        if (weight != 0) (last ? last_ : first_).push_back({id, weight, std::string{zone}});
+    /// @param name is hashed instead of the id, unless it is empty
+    void add(node_id const& id, std::uint32_t weight, std::string_view zone, bool last = false,
+             std::string_view name = {}) {
+        std::uint64_t const identity =
+            name.empty() ? static_cast<std::uint64_t>(id.short_id()) : word_hash::mixed(hash_of(name));
+        if (weight != 0) (last ? last_ : first_).push_back({id, identity, weight, std::string{zone}});
         has_zones_ = has_zones_ || !zone.empty();
     }
     /// Returns the number of nodes.
@@ -51,11 +55,10 @@ public:
 
     /// Returns the first `count` nodes in the order of a key; fewer if there are not so many.
     [[nodiscard]] std::vector<node_id> of(std::string_view key, std::size_t count = 1) const {
-        word_hash hash{0};
-        hash.part(as_bytes(key));
+        std::uint64_t const hash = hash_of(key);
         std::vector<node_id> found;
-        append(found, first_, hash.value(), count);
-        append(found, last_, hash.value(), count - std::min(count, found.size()));
+        append(found, first_, hash, count);
+        append(found, last_, hash, count - std::min(count, found.size()));
         return found;
     }
 
@@ -65,12 +68,13 @@ public:
 private:
     struct known_node {
         node_id id;
+        std::uint64_t identity; ///< the short id, or the hash of the name
         std::uint32_t weight;
         std::string zone;
 
         /// The best of `weight` draws, so that its chance to be first follows its weight.
         [[nodiscard]] std::uint64_t score(std::uint64_t key) const noexcept {
-            std::uint64_t const seed = key ^ static_cast<std::uint64_t>(id.short_id());
+            std::uint64_t const seed = key ^ identity;
             std::uint64_t best = word_hash::mixed(seed);
             for (std::uint32_t i = 1; i < weight; ++i)
                 best = std::max(best, word_hash::mixed(seed ^ word_hash::mixed(i)));
@@ -83,6 +87,11 @@ private:
         known_node const* node;
     };
 
+    [[nodiscard]] static std::uint64_t hash_of(std::string_view text) noexcept {
+        word_hash hash{0};
+        hash.part(as_bytes(text));
+        return hash.value();
+    }
     void append(std::vector<node_id>& to, std::vector<known_node> const& from, std::uint64_t key,
                 std::size_t count) const {
         count = std::min(count, from.size());

@@ -30,14 +30,15 @@ inline constexpr std::string_view entry_domain{"peerkit/entry/1\0", 16};
 template <SigningSigns Signer>
 [[nodiscard]] result<wire::entry_view> sign_entry(Signer const& signer, network_id const& network,
                                                   std::uint64_t version, std::string_view key, byte_view value,
-                                                  bool erased, signing_room& room, byte_span out) {
+                                                  bool erased, signing_room& room, byte_span out,
+                                                  std::uint64_t session = 0) {
     using wire::entry_view, wire::wire_error;
     if (auto const ok = wire::check_entry_key(key); !ok) return fail(ok.error());
     if (value.size() > limits::entry_value) return fail(wire_error::bad_length, value.size(), "entry value");
     if (erased && !value.empty()) return fail(wire_error::trailing_bytes, 0, "entry value");
-    std::size_t const size = entry_view::size_of(key, value.size());
+    std::size_t const size = entry_view::size_of(key, value.size(), session != 0);
     if (out.size() < size) return fail(wire_error::no_room, size, "entry");
-    byte_view const part = entry_view::write(out, signer.id().short_id(), version, key, value, erased);
+    byte_view const part = entry_view::write(out, signer.id().short_id(), version, key, value, erased, session);
     if (part.empty()) return fail(wire_error::reserved_incarnation, 8, "version");
     copy_bytes(signer.sign(detail::bytes_to_sign(entry_domain, network, part, room)), out.subspan(part.size()));
     return entry_view::trusted(out.first(size));

@@ -180,11 +180,13 @@ PEERKIT_DECL std::vector<data_link::entry> data_link::entries(std::string_view p
 }
 
 PEERKIT_DECL result<void> data_link::put(std::string_view key, byte_view value) {
-    return node_ ? node_->put(key, value) : fail(net_error::stopped);
+    if (!node_) return fail(net_error::stopped);
+    if (auto const running = node_->check_running(); !running) return running;
+    return node_->put(key, value);
 }
 
 PEERKIT_DECL void data_link::erase(std::string_view key) {
-    if (node_) static_cast<void>(node_->erase(key)); // fails only if the node leaves
+    if (node_ && node_->check_running()) static_cast<void>(node_->erase(key)); // fails only if the node leaves
 }
 
 PEERKIT_DECL void data_link::request(node_id const& to, data::detail::bytes payload, data::detail::time_limit limit,

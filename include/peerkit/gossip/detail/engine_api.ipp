@@ -105,7 +105,12 @@ PEERKIT_DECL result<void> engine_core::report_failure(request_id which, time_poi
 
 PEERKIT_DECL result<void> engine_core::put(std::string_view key, byte_view value, time_point now) {
     enter(now, nullptr);
-    return entries_.put(*this, key, value);
+    return entries_.put(*this, key, value, false);
+}
+
+PEERKIT_DECL result<void> engine_core::put_for_session(std::string_view key, byte_view value, time_point now) {
+    enter(now, nullptr);
+    return entries_.put(*this, key, value, true);
 }
 
 PEERKIT_DECL result<void> engine_core::erase(std::string_view key, time_point now) {
@@ -118,6 +123,7 @@ PEERKIT_DECL std::optional<wire::entry_view> engine_core::get(node_id const& own
     slot const at = slot_of(owner);
     auto const held = at == no_slot ? membership::entry_store::none : entries_.store().find(at, key);
     if (held == membership::entry_store::none || entries_.store()[held].erased()) return std::nullopt;
+    if (!entries_.store()[held].applies_to(table_[at].record().session())) return std::nullopt;
     return entries_.store()[held];
 }
 

@@ -205,6 +205,11 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
         table_[at].window.close();
     departures_.on_inserted(*this, at, from.as_dead || record.left());
     paths_.choose_address(table_[at]);
+    if (table_[at].several && from.sender == record.short_id() && !detail::is_relayed(from.source)) {
+        membership::announced_address source = membership::announcement_of(record, from.source);
+        if (from.over_stream && source.as == announced_as::address) source.as = announced_as::endpoint; // any port
+        paths_.on_announced_source(table_[at], source);
+    }
     (void)endpoints_.note(at, record);
     paths_.on_record(*this, at, false);
     if (late) return; // kept, contacted now and then, and not forwarded (`member::hearsay`)
@@ -230,6 +235,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
 
 PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record) {
     bool const same_run = equal(table_[at].record().run_key(), record.run_key());
+    std::uint64_t const session = table_[at].record().session();
     bool const named = table_[at].revoked();
     connections_.outdate_stale(*this, table_[at].record(), record);
     table_.replace(at, record);
@@ -239,6 +245,7 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     peers_.on_record(*this, at);
     if (!same_run) {
         broadcasts_.tallies().on_new_session(at);
+        entries_.on_new_session(*this, at, session);
         transport_.keys().forget(at);
         table_[at].met = 0;
         request_client_.on_member_gone(*this, table_[at].key); // the run that they were sent to is over
@@ -374,7 +381,7 @@ PEERKIT_DECL bool engine_core::claim_name(wire::record_view const& record, slot 
 /// Forgets a member that may be alive. The host first learns that its entries are gone and that it is dead.
 PEERKIT_DECL void engine_core::drop(slot at, cause why, short_id by) {
     if (table_[at].state <= member_state::suspect) {
-        entries_.store().for_each(at, {}, [&](wire::entry_view const& entry) {
+        for_each_entry_at(at, {}, [&](wire::entry_view const& entry) {
             event erased = make_event(at, event_kind::entry_erased, why, by, {});
             erased.key = bounded_text<limits::entry_key>::cut(entry.key());
             erased.version = entry.version();

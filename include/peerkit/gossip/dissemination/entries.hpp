@@ -26,9 +26,19 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
+struct entry_totals {
+    std::size_t count = 0, bytes = 0;
+};
+/// Checks an entry of this node against the limits, given its other entries. See `engine_core::put` for the errors.
+[[nodiscard]] PEERKIT_DECL result<void> check_own_entry(std::string_view key, std::size_t value_size,
+                                                        bool is_for_session, entry_totals others) noexcept;
+
 /// Each member owns a small key-value map that is replicated to the whole cluster. Only the owner writes to it, and
 /// signs each entry with an increasing version, so replicas converge by keeping the highest version of each key. A
 /// deletion is a signed tombstone. Entries are piggybacked like membership updates, and `digest_sync` repairs losses.
+///
+/// An entry that is tied to a session is replicated like any other, but hidden while its owner's record is of another
+/// session. So it vanishes at the moment a node learns of the restart, however the two are reordered.
 ///
 /// Invariant: the member table holds the current checksum of each member's entries, so its range digests cover them.
 class entries : component<events, own_record, policy_calls, signature_checker, updates> {
@@ -43,13 +53,16 @@ public:
     void start(std::uint64_t incarnation) noexcept { session_base_ = incarnation; }
 
     // See `engine_core::put` and `engine_core::erase` for the errors.
-    [[nodiscard]] PEERKIT_DECL result<void> put(context node, std::string_view key, byte_view value);
+    [[nodiscard]] PEERKIT_DECL result<void> put(context node, std::string_view key, byte_view value,
+                                                bool is_for_session);
     [[nodiscard]] PEERKIT_DECL result<void> erase(context node, std::string_view key);
 
     /// Merges a received entry, and queues it for gossip if it is new.
     PEERKIT_DECL void on_entry(context node, byte_view body, origin const& from, reply& answer);
     /// Like `on_entry`, for an entry that the sender owns. Returns true if we now store exactly that entry.
     [[nodiscard]] PEERKIT_DECL bool accept_from_owner(context node, byte_view body, origin const& from, reply& answer);
+    /// Reports the entries that the owner's new record hides or reveals.
+    PEERKIT_DECL void on_new_session(context node, slot owner, std::uint64_t previous);
     PEERKIT_DECL void forget(context node, slot owner) noexcept;
     /// Drops other members' tombstones that were stored at `before` or earlier.
     void expire_tombstones(time_point before, slot self) noexcept { store_.expire(before, self); }
@@ -74,7 +87,8 @@ public:
 
 private:
     /// Signs, stores and queues the next version of one of our own keys.
-    [[nodiscard]] PEERKIT_DECL result<void> sign(context node, std::string_view key, byte_view value, bool erased);
+    [[nodiscard]] PEERKIT_DECL result<void> sign(context node, std::string_view key, byte_view value, bool erased,
+                                                 std::uint64_t session = 0);
     [[nodiscard]] PEERKIT_DECL bool was_erased_unseen(std::string_view key) const noexcept;
     [[nodiscard]] PEERKIT_DECL result<void> re_sign(context node, store_type::id own);
     [[nodiscard]] PEERKIT_DECL bool protect_current_entries(context node, wire::entry_view const& inherited);
@@ -82,7 +96,8 @@ private:
     PEERKIT_DECL void on_own_entry(context node, wire::entry_view const& entry, membership::entry_standing standing,
                                    origin const& from);
     [[nodiscard]] PEERKIT_DECL bool evict_for(context node, slot owner, std::size_t bytes) noexcept;
-    PEERKIT_DECL static void notify_change(context node, wire::entry_view const& entry, origin const& from, slot owner);
+    PEERKIT_DECL static void notify_change(context node, wire::entry_view const& entry, cause why, short_id by,
+                                           slot owner);
 
     store_type store_;
     std::uint64_t version_ = 0;           ///< the highest among our own entries

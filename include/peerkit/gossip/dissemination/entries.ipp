@@ -12,24 +12,31 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL result<void> entries::put(context node, std::string_view key, byte_view value) {
-    if (!node.self().active()) return fail(gossip_error::not_running, 0, "entry");
+PEERKIT_DECL result<void> check_own_entry(std::string_view key, std::size_t value_size, bool is_for_session,
+                                          entry_totals others) noexcept {
     if (auto ok = wire::check_entry_key(key); !ok) return ok;
-    if (value.size() > limits::entry_value)
-        return fail(gossip_error::entry_too_large, value.size(), "limits::entry_value");
-    auto const stored = store_.find(node.self().own_slot(), key);
-    bool const exists = stored != membership::entry_store::none && !store_[stored].erased();
-    if (exists && equal(store_[stored].value(), value)) {
-        store_.mark_own(stored); // it may be inherited from an earlier session
-        return {};
+    if (value_size > limits::entry_value) return fail(gossip_error::entry_too_large, value_size, "limits::entry_value");
+    if (others.count >= limits::own_entries)
+        return fail(gossip_error::too_many_entries, others.count, "limits::own_entries");
+    if (others.bytes + wire::entry_view::size_of(key, value_size, is_for_session) > limits::own_entry_bytes)
+        return fail(gossip_error::too_many_entries, others.bytes, "limits::own_entry_bytes");
+    return {};
+}
+
+PEERKIT_DECL result<void> entries::put(context node, std::string_view key, byte_view value, bool is_for_session) {
+    if (!node.self().active()) return fail(gossip_error::not_running, 0, "entry");
+    slot const self = node.self().own_slot();
+    std::uint64_t const session = is_for_session ? node.table()[self].record().session() : 0;
+    entry_totals others{store_.count(self), store_.bytes(self)};
+    if (auto const stored = store_.find(self, key); stored != store_type::none && !store_[stored].erased()) {
+        if (equal(store_[stored].value(), value) && store_[stored].session() == session) {
+            store_.mark_own(stored); // it may be inherited from an earlier session
+            return {};
+        }
+        others = {0, others.bytes - store_[stored].bytes().size()}; // the count does not grow
     }
-    if (!exists && store_.count(node.self().own_slot()) >= limits::own_entries)
-        return fail(gossip_error::too_many_entries, store_.count(node.self().own_slot()), "limits::own_entries");
-    std::size_t const size = wire::entry_view::size_of(key, value.size());
-    std::size_t const old_size = exists ? store_[stored].bytes().size() : 0;
-    if (store_.bytes(node.self().own_slot()) - old_size + size > limits::own_entry_bytes)
-        return fail(gossip_error::too_many_entries, store_.bytes(node.self().own_slot()), "limits::own_entry_bytes");
-    return sign(node, key, value, false);
+    if (auto ok = check_own_entry(key, value.size(), is_for_session, others); !ok) return ok;
+    return sign(node, key, value, false, session);
 }
 
 PEERKIT_DECL result<void> entries::erase(context node, std::string_view key) {
@@ -50,11 +57,12 @@ PEERKIT_DECL bool entries::was_erased_unseen(std::string_view key) const noexcep
     return erased_unseen_.find_if([&](auto const& erased) { return erased.view() == key; }) != nullptr;
 }
 
-PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte_view value, bool erased) {
+PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte_view value, bool erased,
+                                        std::uint64_t session) {
     std::array<std::byte, wire::entry_view::most> buffer;
     std::uint64_t const version = std::max(version_, session_base_) + 1;
     auto const signed_entry = crypto::sign_entry(node.policies(), node.self().network(), version, key, value, erased,
-                                                 node.signatures().buffer(), buffer);
+                                                 node.signatures().buffer(), buffer, session);
     if (!signed_entry) return fail(signed_entry.error());
     // This tombstone evicts an older one. `on_own_entry` must not let that one's key come back.
     if (erased && store_.erased(node.self().own_slot()) >= limits::erased) forgotten_through_ = version_;
@@ -98,6 +106,10 @@ PEERKIT_DECL void entries::on_entry(context node, byte_view body, origin const& 
         node.notify(event_kind::conflict, cause_of_update(from, entry->owner()), owner, from.sender);
     if (owner == node.self().own_slot()) return on_own_entry(node, *entry, standing, from);
     if (standing == loses) return;
+    std::uint64_t const session = node.table()[owner].record().session();
+    auto const replaced = store_.find(owner, entry->key());
+    bool const was_hidden = replaced != store_type::none && !store_[replaced].applies_to(session);
+    bool const was_visible = replaced != store_type::none && !store_[replaced].erased() && !was_hidden;
     auto const at = store_.put(owner, *entry, node.now());
     if (at == membership::entry_store::none) return node.refuse(gossip_error::too_many_entries);
     store_.charge(owner, node.tunables().entry_changes_per_second, node.now());
@@ -109,7 +121,17 @@ PEERKIT_DECL void entries::on_entry(context node, byte_view body, origin const& 
         store_.push(at);
         node.updates().on_entry_queued();
     }
-    notify_change(node, *entry, from, owner);
+    bool const is_hidden = !entry->applies_to(session);
+    if (is_hidden ? was_visible : !(was_hidden && entry->erased()))
+        notify_change(node, *entry, cause_of_update(from, entry->owner()), from.sender, owner);
+}
+
+PEERKIT_DECL void entries::on_new_session(context node, slot owner, std::uint64_t previous) {
+    std::uint64_t const current = node.table()[owner].record().session();
+    store_.for_each(owner, {}, [&](wire::entry_view const& entry) {
+        if (entry.applies_to(previous) != entry.applies_to(current))
+            notify_change(node, entry, cause::announced, node.table()[owner].key, owner);
+    });
 }
 
 PEERKIT_DECL bool entries::accept_from_owner(context node, byte_view body, origin const& from, reply& answer) {
@@ -142,7 +164,8 @@ PEERKIT_DECL bool entries::admit(context node, slot owner, wire::entry_view cons
 }
 
 /// Handles an unknown entry with our own signature, from an earlier session or a clone. If the application has put or
-/// erased the key in this session, we re-sign our value with a higher version. Otherwise we adopt the entry.
+/// erased the key in this session, we re-sign our value with a higher version. Otherwise we adopt the entry, or erase
+/// it if it was tied to that session.
 PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& entry,
                                         membership::entry_standing standing, origin const& from) {
     if (!node.self().active()) return;
@@ -152,7 +175,8 @@ PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& en
     bool const written_this_session = stored != membership::entry_store::none && store_.own(stored);
     bool const had_tombstone = entry.version() > session_base_ && entry.version() <= forgotten_through_;
     bool const erased_this_session = (stored == membership::entry_store::none && had_tombstone) ||
-                                     (!entry.erased() && was_erased_unseen(entry.key()));
+                                     (!entry.erased() && was_erased_unseen(entry.key())) ||
+                                     !entry.applies_to(node.table()[node.self().own_slot()].record().session());
     if (!written_this_session && !erased_this_session) {
         if (standing == membership::entry_standing::loses) return;
         if (!protect_current_entries(node, entry)) return node.refuse(gossip_error::too_many_entries);
@@ -161,7 +185,7 @@ PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& en
         version_ = std::max(version_, entry.version());
         node.table().set_entries_sum(node.self().own_slot(), store_.sum(node.self().own_slot()));
         node.self().count_accepted_update();
-        return notify_change(node, entry, from, node.self().own_slot());
+        return notify_change(node, entry, cause_of_update(from, entry.owner()), from.sender, node.self().own_slot());
     }
     if (!re_sign_budget_.take(node.now())) return node.own_record().notify_conflict(node);
     version_ = std::max(version_, entry.version());
@@ -171,7 +195,7 @@ PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& en
 
 PEERKIT_DECL result<void> entries::re_sign(context node, store_type::id own) {
     wire::entry_view const stored = store_[own]; // `sign` copies it before changing the store
-    return sign(node, stored.key(), stored.value(), stored.erased());
+    return sign(node, stored.key(), stored.value(), stored.erased(), stored.session());
 }
 
 /// A full map evicts its lowest versions, which are this session's if the clock was set back. Re-signs those above
@@ -215,9 +239,10 @@ PEERKIT_DECL void entries::forget(context node, slot owner) noexcept {
     node.table().set_entries_sum(owner, 0);
 }
 
-PEERKIT_DECL void entries::notify_change(context node, wire::entry_view const& entry, origin const& from, slot owner) {
-    event_kind const kind = entry.erased() ? event_kind::entry_erased : event_kind::entry_changed;
-    event change = node.make_event(owner, kind, cause_of_update(from, entry.owner()), from.sender, {});
+PEERKIT_DECL void entries::notify_change(context node, wire::entry_view const& entry, cause why, short_id by,
+                                         slot owner) {
+    bool const exists = !entry.erased() && entry.applies_to(node.table()[owner].record().session());
+    event change = node.make_event(owner, exists ? event_kind::entry_changed : event_kind::entry_erased, why, by, {});
     change.key = bounded_text<limits::entry_key>::cut(entry.key());
     change.version = entry.version();
     node.out().notify(change);

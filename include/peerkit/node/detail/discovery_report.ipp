@@ -88,6 +88,10 @@ inline constexpr std::size_t max_named = 3;
     if (why == refused) return {"connection refused", check_port, why};
     if (why == gossip::gossip_error::not_admitted)
         return {"not admitted by this node", "check this node's access lists and announcement handler", why};
+    // The node has answered, so the network is not to blame.
+    if (why == gossip::gossip_error::refused_by_handler)
+        return {reason_for(why), "check this node's announcement handler against what that node announces", why};
+    if (why.domain() == domain_of<gossip::gossip_error>::get().name) return {.text = reason_for(why), .cause = why};
     if (why.domain() != domain_of<gossip::contact_error>::get().name)
         return {reason_for(why), check_port + ", and that this machine has a route to it", not_connected};
 

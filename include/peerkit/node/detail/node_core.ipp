@@ -306,6 +306,11 @@ PEERKIT_DECL result<void> node_core::put(std::string_view key, byte_view value, 
     return record(input::put, now, nullptr, arguments(key, value), [&] { return engine_.put(key, value, now); });
 }
 
+PEERKIT_DECL result<void> node_core::put_for_session(std::string_view key, byte_view value, time_point now) {
+    return record(input::put_for_session, now, nullptr, arguments(key, value),
+                  [&] { return engine_.put_for_session(key, value, now); });
+}
+
 PEERKIT_DECL result<void> node_core::erase(std::string_view key, time_point now) {
     return record(input::erase, now, nullptr, arguments(key), [&] { return engine_.erase(key, now); });
 }

@@ -16,6 +16,7 @@
 #include <peerkit/node/io/node_logger.hpp>
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -23,6 +24,14 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
+
+using advertise_rule = std::function<bool(interface_address const&)>; ///< `node_config::may_advertise`
+
+[[nodiscard]] inline std::vector<interface_address> advertisable(std::vector<interface_address> interfaces,
+                                                                 advertise_rule const& may_advertise) {
+    if (may_advertise) std::erase_if(interfaces, std::not_fn(std::cref(may_advertise)));
+    return interfaces;
+}
 
 /// Reports this machine's addresses and subnets to the core, and selects the addresses that the node advertises.
 /// Addresses set by the application are never overwritten, and a node never falls back from a real address to loopback.
@@ -36,6 +45,7 @@ public:
         bool advertises_interfaces = false;                         ///< false if the application has set `advertised`
         ip_family family = ip_family::none;                         ///< to advertise; `none` means both
         std::shared_ptr<peer_routes> routes = std::make_shared<peer_routes>();
+        advertise_rule may_advertise{};
     };
 
     address_advertiser(node_context& context, node_logger& logger, options settings)

@@ -23,7 +23,7 @@ PEERKIT_DECL void address_advertiser::on_interfaces(result<std::vector<interface
     options_.routes->set_interfaces(*interfaces, set_by_application ? current : std::span<typed_address const>{});
     context_.logic().moved(std::move(subnets), std::move(own));
     if (!options_.advertises_interfaces) return;
-    auto selected = select_addresses(*interfaces);
+    auto selected = select_addresses(advertisable(*interfaces, options_.may_advertise));
     // While the machine is offline, its old addresses remain the peers' best guess, so keep them.
     bool const is_worse = (reachable_ && !reachable) || (!only_loopback(selected_) && only_loopback(selected));
     if (!selected.empty() && !is_worse && selected != selected_) {
@@ -45,7 +45,7 @@ PEERKIT_DECL bool address_advertiser::refresh(ip_address const& peer) {
 }
 
 PEERKIT_DECL ip_address address_advertiser::next_link_local(ip_address const& peer) const noexcept {
-    if (!options_.advertises_interfaces) return {};
+    if (!options_.advertises_interfaces || options_.may_advertise) return {};
     peer_routes& routes = *options_.routes;
     bool const needs_zone = routes.needs_zone(peer);
     std::uint32_t const zone = needs_zone ? routes.find({peer, 0}, peer_routes::clock::now()).nic : 0;

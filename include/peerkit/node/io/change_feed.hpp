@@ -25,12 +25,20 @@ namespace net {
 class change_feed : public std::enable_shared_from_this<change_feed> {
 public:
     using handler = std::function<void(std::span<gossip::member_change const>)>; ///< `changes_handler`
+    /// Returns whether an event counts as an update of its subject.
+    using filter = bool (*)(gossip::event const&);
 
-    change_feed(asio::any_io_executor const& executor, handler on_batch, gossip::member_changes::options const& options)
-        : timer_{executor}, on_batch_{std::move(on_batch)}, changes_{options} {}
+    /// @param is_update null for the changes that `gossip::member_changes` collects by itself
+    change_feed(asio::any_io_executor const& executor, handler on_batch, gossip::member_changes::options const& options,
+                filter is_update)
+        : timer_{executor}, on_batch_{std::move(on_batch)}, changes_{options}, is_update_{is_update} {}
 
+    [[nodiscard]] bool is_closed() const noexcept { return !on_batch_; }
     void push(gossip::event const& event) {
-        changes_.add(event, timer_.now());
+        if (is_update_ == nullptr)
+            changes_.add(event, timer_.now());
+        else if (is_update_(event))
+            changes_.add({.kind = gossip::event_kind::member_updated, .subject = event.subject}, timer_.now());
         if (changes_.due() != never && !is_armed_) arm_timer();
     }
     void close() {
@@ -56,6 +64,7 @@ private:
     node_timer timer_;
     handler on_batch_;
     gossip::member_changes changes_;
+    filter is_update_;
     bool is_armed_ = false;
 };
 

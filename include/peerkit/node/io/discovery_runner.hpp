@@ -29,6 +29,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -61,6 +62,9 @@ public:
     /// @param listening as for `local_link::restrict_to`
     PEERKIT_DECL void open_local_link(ip_address const& listening);
 
+    /// @see node_base::set_discovery
+    PEERKIT_DECL void replace(discovery::any_strategy strategy, std::optional<local_link_maker> link);
+
     /// Starts a discovery run. After a partial result the core may ask again while a run is still in progress; such
     /// requests are coalesced into one follow-up run.
     void search() {
@@ -84,6 +88,9 @@ private:
     using pointer = std::shared_ptr<discovery_runner>;
 
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> run(pointer self);
+    /// Abandons the current run, lets its strategy deregister, and runs the replacement.
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> hand_over(pointer self);
+    PEERKIT_DECL void adopt_replacement();
     PEERKIT_DECL void on_partial_result(std::vector<discovery::candidate> const& found);
     /// Warns when the candidate table starts to overflow, rather than after every run.
     PEERKIT_DECL void warn_of_dropped(std::uint64_t dropped, std::size_t found);
@@ -96,9 +103,15 @@ private:
     node_context& context_;
     node_logger& logger_;
     discovery::any_strategy strategy_;
+    std::optional<discovery::any_strategy> next_strategy_; ///< set while `hand_over` runs
+    std::optional<local_link_maker> next_link_;
+    std::uint64_t hand_overs_ = 0; ///< a run that began before the latest one is void
     std::shared_ptr<discovery_driver> driver_;
     local_link_maker make_local_link_;
     std::shared_ptr<local_link> local_link_;
+    ip_address listening_;
+    std::shared_ptr<stop_state> link_stop_ = std::make_shared<stop_state>();
+    stop_state::hook closes_link_{context_.stopping(), [this] { link_stop_->stop(); }};
     std::shared_ptr<memory_keeper> store_;
     std::shared_ptr<gate> deregistered_; ///< non-null once the node is leaving
     std::vector<discovery::candidate> last_result_;
@@ -106,6 +119,7 @@ private:
     bool searching_ = false;
     bool search_again_ = false;
     bool is_overflowing_ = false;
+    bool has_stale_candidates_ = false; ///< the core still has those of a replaced strategy
 };
 
 } // namespace net::detail

@@ -12,6 +12,9 @@
 #include <cstdlib>
 #include <span>
 
+#include <asio/post.hpp>
+#include <asio/use_awaitable.hpp>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
@@ -82,12 +85,53 @@ PEERKIT_DECL void discovery_runner::start(std::shared_ptr<memory_keeper> store) 
 }
 
 PEERKIT_DECL void discovery_runner::open_local_link(ip_address const& listening) {
-    if (make_local_link_) local_link_ = make_local_link_(context_.executor(), context_.stopping());
-    if (!local_link_) return;
+    listening_ = listening;
+    local_link_ = make_local_link_ ? make_local_link_(context_.executor(), link_stop_) : nullptr;
+    if (!local_link_) return driver_->browse_with({});
     local_link_->restrict_to(listening);
     driver_->browse_with([link = local_link_](std::shared_ptr<stop_state> stop, discovery::browse_services wanted) {
         return link->browse(std::move(stop), std::move(wanted));
     });
+}
+
+PEERKIT_DECL void discovery_runner::replace(discovery::any_strategy strategy, std::optional<local_link_maker> link) {
+    bool const is_handing_over = std::exchange(next_strategy_, std::move(strategy)).has_value();
+    if (link) next_link_ = std::move(link);
+    if (!context_.started())
+        adopt_replacement();
+    else if (!is_handing_over)
+        context_.spawn(hand_over(context_.share(*this)));
+}
+
+PEERKIT_DECL asio::awaitable<void> discovery_runner::hand_over(pointer self) {
+    node_context& context = self->context_;
+    auto const is_ending = [&] { return context.stopped() || self->deregistered_; };
+    co_await asio::post(context.executor(), asio::use_awaitable); // the caller may be a handler of the current run
+    if (is_ending()) co_return;
+    ++self->hand_overs_;
+    self->searching_ = true;
+    bool const has_deregistered =
+        co_await self->driver_->say_farewell(self->strategy_, self->logger_.as_handler(), deregister_timeout);
+    if (!has_deregistered && !is_ending())
+        self->logger_.warn({discovery::discovery_error::unavailable,
+                            "cannot deregister from the previous registry, so the registration will expire"});
+    if (is_ending()) co_return;
+    self->last_result_.clear();
+    self->has_stale_candidates_ = true;
+    self->searching_ = false;
+    self->adopt_replacement();
+    if (!is_ending()) self->search();
+}
+
+PEERKIT_DECL void discovery_runner::adopt_replacement() {
+    if (auto strategy = std::exchange(next_strategy_, std::nullopt)) strategy_ = std::move(*strategy);
+    auto link = std::exchange(next_link_, std::nullopt);
+    if (!link) return;
+    make_local_link_ = std::move(*link);
+    if (!context_.started()) return;
+    std::exchange(link_stop_, std::make_shared<stop_state>())->stop();
+    open_local_link(listening_);
+    on_announcement_changed();
 }
 
 PEERKIT_DECL void discovery_runner::on_announcement_changed() {
@@ -115,10 +159,15 @@ PEERKIT_DECL asio::awaitable<void> discovery_runner::run(pointer self) {
     self->strategy_.set_candidate_check(
         [&context](discovery::candidate const& found) { return context.logic().status_of(found); });
     self->log_.begin_run(context.now());
+    std::uint64_t const hand_overs = self->hand_overs_;
     discovery_end outcome = co_await self->driver_->run(self->strategy_, on_notice, on_partial);
+    if (hand_overs != self->hand_overs_) co_return;
     self->searching_ = false;
     if (context.stopped() || self->deregistered_) co_return;
     self->log_.end_run(self->strategy_, outcome.answer, context.now());
+    // After a failed run the core keeps its candidates.
+    if (std::exchange(self->has_stale_candidates_, false) && !outcome.answer)
+        context.logic().on_candidates({}, context.now(), context.outbox());
     self->driver_->watch(std::move(outcome.watches), [self] {
         self->context_.call_logic(
             [](auto& logic, time_point now, gossip::outbox& out) { logic.on_discovery_hint(now, out); });

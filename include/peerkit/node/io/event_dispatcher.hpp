@@ -6,9 +6,11 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/member_changes.hpp>
+#include <peerkit/gossip/member_query.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/net/entry_watch.hpp>
 #include <peerkit/net/event_channel.hpp>
+#include <peerkit/net/subscription.hpp>
 #include <peerkit/node/io/change_feed.hpp>
 #include <peerkit/node/io/node_context.hpp>
 #include <peerkit/node/io/node_logger.hpp>
@@ -17,6 +19,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -39,13 +42,16 @@ public:
     void set_event_handler(event_handler handler) { event_handler_ = shared_handler(std::move(handler)); }
     PEERKIT_DECL void set_entry_handler(std::string_view prefix, entry_handler handler);
     PEERKIT_DECL void set_changes_handler(changes_handler handler, gossip::member_changes::options const& options);
+    /// Calls `handler` now, and then whenever the members that match the query have changed.
+    [[nodiscard]] PEERKIT_DECL subscription watch(gossip::member_query query, std::function<void()> handler,
+                                                  gossip::member_changes::options const& options);
     [[nodiscard]] event_listener add_listener(event_handler handler) { return add(listeners_, std::move(handler)); }
     [[nodiscard]] event_listener add_self_listener(event_handler handler) {
         return add(self_listeners_, std::move(handler));
     }
     [[nodiscard]] PEERKIT_DECL event_subscription subscribe(std::size_t capacity);
 
-    /// Counts an event and queues it for subscriptions and the change feed. Runs no application code.
+    /// Counts an event and queues it for subscriptions and change feeds. Runs no application code.
     PEERKIT_DECL void enqueue(gossip::event const& event);
     /// Calls the listeners, the event handler and the entry handlers, in that order. The caller keeps the node alive.
     void call_handlers(gossip::event const& event) {
@@ -56,11 +62,13 @@ public:
     /// Tells the self listeners that this node's description or entries are about to change. The caller keeps the node
     /// alive.
     PEERKIT_DECL void before_own_change(gossip::event_kind kind);
+    /// Tells only the watches of a change to this node. Runs no application code.
+    PEERKIT_DECL void tell_watches(gossip::event_kind kind);
     [[nodiscard]] std::uint64_t count(gossip::event_kind kind) const noexcept {
         return counts_[static_cast<std::size_t>(kind)];
     }
 
-    /// Closes the subscriptions and the change feed when the node stops.
+    /// Closes the subscriptions and change feeds when the node stops.
     PEERKIT_DECL void close();
     /// Destroys the application's handlers.
     PEERKIT_DECL void clear() noexcept;
@@ -73,6 +81,10 @@ private:
     };
 
     [[nodiscard]] PEERKIT_DECL event_listener add(listener_list& listeners, event_handler handler);
+    [[nodiscard]] PEERKIT_DECL std::shared_ptr<change_feed> add_feed(change_feed::handler handler,
+                                                                     gossip::member_changes::options const& options,
+                                                                     change_feed::filter is_update);
+    PEERKIT_DECL void close_feeds();
     PEERKIT_DECL void call_each(listener_list& listeners, gossip::event const& event);
     void drop_expired(listener_list& listeners) const noexcept {
         if (dispatch_depth_ == 0) std::erase_if(listeners, [](auto const& weak) { return weak.expired(); });
@@ -96,7 +108,8 @@ private:
     /// The entries that were reported on their owner's return, whose own events may still have been queued then.
     std::map<node_id, std::set<std::pair<std::uint64_t, std::size_t>>> replayed_;
     std::vector<std::weak_ptr<event_channel>> queues_;
-    std::shared_ptr<change_feed> changes_;
+    std::vector<std::shared_ptr<change_feed>> feeds_;
+    std::shared_ptr<change_feed> changes_; ///< the feed of `set_changes_handler`
 };
 
 } // namespace net::detail

@@ -4,6 +4,7 @@
 #define PEERKIT_NODE_IO_EVENT_DISPATCHER_IPP
 
 #include <peerkit/node/io/event_dispatcher.hpp>
+#include <peerkit/node/io/watched_members.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
@@ -17,12 +18,38 @@ PEERKIT_DECL void event_dispatcher::set_entry_handler(std::string_view prefix, e
 PEERKIT_DECL void event_dispatcher::set_changes_handler(changes_handler handler,
                                                         gossip::member_changes::options const& options) {
     if (auto const previous = std::exchange(changes_, nullptr)) previous->close();
-    if (!handler) return;
+    if (handler) changes_ = add_feed(std::move(handler), options, nullptr);
+}
+
+PEERKIT_DECL subscription event_dispatcher::watch(gossip::member_query query, std::function<void()> handler,
+                                                  gossip::member_changes::options const& options) {
+    if (context_.stopped()) return {};
+    auto const members = std::make_shared<watched_members>(context_.logic(), std::move(query));
+    auto const shared = std::make_shared<std::function<void()>>(std::move(handler));
+    auto on_batch = [members, shared](std::span<gossip::member_change const> batch) {
+        if (members->update(batch)) (*shared)();
+    };
+    subscription closer{[feed = std::weak_ptr{add_feed(std::move(on_batch), options, members->filter())}] {
+        if (auto const open = feed.lock()) open->close();
+    }};
+    (*shared)();
+    return closer;
+}
+
+PEERKIT_DECL std::shared_ptr<change_feed> event_dispatcher::add_feed(change_feed::handler handler,
+                                                                     gossip::member_changes::options const& options,
+                                                                     change_feed::filter is_update) {
     auto guarded = [stop = context_.stopping(),
                     handler = std::move(handler)](std::span<gossip::member_change const> batch) {
         stop_on_exception(stop, [&] { handler(batch); });
     };
-    changes_ = std::make_shared<change_feed>(context_.executor(), std::move(guarded), options);
+    std::erase_if(feeds_, [](auto const& feed) { return feed->is_closed(); });
+    return feeds_.emplace_back(
+        std::make_shared<change_feed>(context_.executor(), std::move(guarded), options, is_update));
+}
+
+PEERKIT_DECL void event_dispatcher::close_feeds() {
+    for (auto const& feed : std::exchange(feeds_, {})) feed->close();
 }
 
 PEERKIT_DECL event_subscription event_dispatcher::subscribe(std::size_t capacity) {
@@ -41,10 +68,13 @@ PEERKIT_DECL void event_dispatcher::enqueue(gossip::event const& event) {
         if (queue) queue->push(event);
         return !queue;
     });
-    if (changes_) changes_->push(event);
+    for (auto const& feed : feeds_) {
+        if (!feed->is_closed()) feed->push(event);
+    }
 }
 
 PEERKIT_DECL void event_dispatcher::before_own_change(gossip::event_kind kind) {
+    tell_watches(kind);
     if (self_listeners_.empty() || !context_.check_running()) return;
     gossip::event event;
     event.kind = kind;
@@ -52,17 +82,23 @@ PEERKIT_DECL void event_dispatcher::before_own_change(gossip::event_kind kind) {
     context_.guarded([&] { call_each(self_listeners_, event); });
 }
 
+PEERKIT_DECL void event_dispatcher::tell_watches(gossip::event_kind kind) {
+    for (auto const& feed : feeds_) {
+        if (!feed->is_closed() && feed != changes_) feed->push({.kind = kind, .subject = context_.logic().id()});
+    }
+}
+
 PEERKIT_DECL void event_dispatcher::close() {
     for (auto const& weak : std::exchange(queues_, {})) {
         if (auto const queue = weak.lock()) queue->close();
     }
-    if (changes_) changes_->close();
+    close_feeds();
 }
 
 PEERKIT_DECL void event_dispatcher::clear() noexcept {
     event_handler_.reset();
     entries_.clear();
-    if (auto const changes = std::exchange(changes_, nullptr)) changes->close();
+    close_feeds();
     listeners_.clear();
     self_listeners_.clear();
 }

@@ -160,9 +160,10 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     bool const auto_addresses = config.self.addresses.empty();
     std::vector<typed_address> advertised = config.self.addresses;
     if (auto_addresses) {
-        auto chosen = advertised_addresses(bound, family);
-        if (!chosen) return fail(chosen.error());
-        advertised = std::move(*chosen);
+        advertised = bound.is_unspecified()
+                         ? choose_addresses(detail::advertisable(interfaces, config.may_advertise), family)
+                         : *advertised_addresses(bound);
+        if (advertised.empty()) return fail(net_error::no_address, 0, "addresses");
     }
     gossip_port_ = listening.port;
     detail::fill_defaults(config.self, gossip_port_, advertised);
@@ -197,6 +198,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         bound, interfaces, auto_addresses ? std::span<typed_address const>{} : addresses.advertised);
     if (watch) addresses.interfaces = std::move(interfaces);
     addresses.advertises_interfaces = watch && auto_addresses;
+    addresses.may_advertise = std::move(config.may_advertise);
     node_runtime::options parts{
         .sockets = std::move(sockets),
         .local = listening,
@@ -251,6 +253,28 @@ PEERKIT_NODE_DECL event_subscription node_base::events(std::size_t most) { retur
 
 PEERKIT_NODE_DECL void node_base::on_changes(changes_handler handler, gossip::member_changes::options const& chosen) {
     runtime_->events().set_changes_handler(std::move(handler), chosen);
+}
+
+PEERKIT_NODE_DECL subscription node_base::watch(gossip::member_query which, members_handler handler) {
+    if (!handler) return {};
+    auto const alive = runtime_; // the first call may destroy the node
+    auto report = [node = ref(), which, handler = std::move(handler)] {
+        std::vector<member_info> matching = node->members(which);
+        std::ranges::sort(matching, {}, &member_info::id);
+        handler(matching);
+    };
+    return alive->events().watch(std::move(which), std::move(report),
+                                 {.quiet = std::chrono::milliseconds{20}, .longest = std::chrono::milliseconds{100}});
+}
+
+PEERKIT_NODE_DECL members_handler
+node_base::queue_members(detail::coroutine_handler<std::vector<member_info>> handler) {
+    if (!handler) return {};
+    auto const queue = std::make_shared<detail::handler_queue>(
+        detail::queue_options(ref(), "the watch handler", detail::on_handler_exception::stop_node));
+    return [handler = std::move(handler), queue](std::vector<member_info> const& matching) {
+        queue->push([handler, matching] { return handler(matching); }, 1, "latest");
+    };
 }
 
 PEERKIT_NODE_DECL void node_base::on_notice(discovery::notice_handler handler) {
@@ -366,12 +390,21 @@ PEERKIT_NODE_DECL result<void> node_base::report_failure(gossip::request_id whic
 }
 
 PEERKIT_NODE_DECL result<void> node_base::put(std::string_view key, payload_view value) {
+    if (auto* const initial = runtime_->entries_before_start()) return initial->put(key, value, false);
     auto const alive = runtime_; // a listener may destroy the node
     alive->events().before_own_change(gossip::event_kind::entry_changed);
     return alive->call_to_send([&](auto& logic, auto now, auto&) { return logic.put(key, value, now); });
 }
 
+PEERKIT_NODE_DECL result<void> node_base::put_for_session(std::string_view key, payload_view value) {
+    if (auto* const initial = runtime_->entries_before_start()) return initial->put(key, value, true);
+    auto const alive = runtime_; // a listener may destroy the node
+    alive->events().before_own_change(gossip::event_kind::entry_changed);
+    return alive->call_to_send([&](auto& logic, auto now, auto&) { return logic.put_for_session(key, value, now); });
+}
+
 PEERKIT_NODE_DECL result<void> node_base::erase(std::string_view key) {
+    if (auto* const initial = runtime_->entries_before_start()) return initial->erase(key);
     auto const alive = runtime_; // a listener may destroy the node
     alive->events().before_own_change(gossip::event_kind::entry_erased);
     return alive->call_to_send([&](auto& logic, auto now, auto&) { return logic.erase(key, now); });
@@ -383,6 +416,14 @@ PEERKIT_NODE_DECL result<void> node_base::contact(ip_endpoint const& where) {
 
 PEERKIT_NODE_DECL result<void> node_base::look_for_peers() {
     return runtime_->call_if_running([](auto& logic, auto now, auto& out) { logic.on_discovery_hint(now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::set_discovery(discovery::any_strategy strategy,
+                                                        std::optional<local_link_maker> link) {
+    if (runtime_->stopped()) return fail(net_error::stopped);
+    if (auto const invalid = strategy.configuration_error()) return fail(*invalid);
+    runtime_->search().replace(std::move(strategy), std::move(link));
+    return {};
 }
 
 PEERKIT_NODE_DECL gossip::access_lists const& node_base::access() const noexcept {
@@ -684,9 +725,14 @@ PEERKIT_NODE_DECL void node_base::contain(std::string const& name, std::function
     alive->notices().call_and_log_exception([&] { return name; }, call);
 }
 
-PEERKIT_NODE_DECL void node_base::start_join_wait(runtime_pointer const& runtime,
+PEERKIT_NODE_DECL void node_base::start_join_wait(runtime_pointer const& runtime, duration timeout,
                                                   std::shared_ptr<pending_operation> operation) {
-    runtime->spawn(node_runtime::await_join(runtime, std::move(operation)));
+    runtime->spawn(node_runtime::await_join(runtime, timeout, std::move(operation)));
+}
+
+PEERKIT_NODE_DECL void node_base::start_settle_wait(runtime_pointer const& runtime, duration timeout,
+                                                    std::shared_ptr<pending_operation> operation) {
+    runtime->spawn(node_runtime::await_settled(runtime, timeout, std::move(operation)));
 }
 
 PEERKIT_NODE_DECL void node_base::start_leave(runtime_pointer const& runtime,
@@ -711,7 +757,7 @@ PEERKIT_NODE_DECL result<void> node_base::check_accepting() const noexcept {
 PEERKIT_NODE_DECL std::optional<std::uint64_t> node_base::run_of(node_id const& member) const {
     auto const found = runtime_->logic().find(member);
     if (!found || found->record().run_key().empty()) return std::nullopt;
-    return load_big<std::uint64_t>(found->record().run_key().data());
+    return found->record().session();
 }
 
 PEERKIT_NODE_DECL bool node_base::has_handler(std::string_view topic) const { return runtime_->handlers().has(topic); }

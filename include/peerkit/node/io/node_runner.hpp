@@ -27,6 +27,7 @@
 #include <chrono>
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <future>
 #include <memory>
 #include <mutex>
@@ -48,7 +49,7 @@ asio::awaitable<void> store_result(asio::awaitable<T> work, std::optional<T>* va
 /// An active object: owns a node and its event loop thread, and runs blocking calls from other threads there. Maps,
 /// topics and owners share ownership of it, because their timers need the event loop until they are destroyed. Thread
 /// safe, except where noted.
-class node_runner {
+class node_runner : public std::enable_shared_from_this<node_runner> {
 public:
     using member_list = std::shared_ptr<std::vector<member_info> const>;
 
@@ -66,11 +67,14 @@ public:
 
     /// Runs `function()` on the node's thread and returns its result, awaiting it if it is an `asio::awaitable`. After
     /// `shut_down`, a plain function runs on the caller's thread instead, and an asynchronous one fails.
+    ///
+    /// In a forked child it throws, except that a function without a result is skipped, so that destructors return.
     template <typename Function>
     auto call(Function const& function) {
         using returned = std::decay_t<decltype(function())>;
+        if constexpr (!std::is_void_v<returned>) throw_if_forked();
         if constexpr (std::is_void_v<returned>) {
-            run([&] { function(); });
+            if (!is_forked()) run([&] { function(); });
         } else if constexpr (std::same_as<returned, asio::awaitable<void>>) {
             await([&] { return function(); });
         } else if constexpr (requires {
@@ -96,6 +100,10 @@ public:
     /// Wraps `handler` in one for the node, which queues each message for `poll`.
     [[nodiscard]] PEERKIT_DECL message_handler defer_to_poll(message_handler handler);
     PEERKIT_DECL std::size_t poll(duration timeout);
+    /// Like `node_base::watch`, but `poll` calls the handler, with the latest list.
+    [[nodiscard]] PEERKIT_DECL subscription watch(gossip::member_query query, members_handler handler);
+    /// Whether this is a child of the process that has the node's thread.
+    [[nodiscard]] PEERKIT_DECL bool is_forked() const noexcept;
 
     /// @name Only on the node's thread
     /// @{
@@ -103,7 +111,6 @@ public:
     PEERKIT_DECL void start_collecting();
     /// Replaces the node's notice handler with one that feeds the inbox.
     PEERKIT_DECL void collect_notices();
-    [[nodiscard]] PEERKIT_DECL asio::awaitable<result<void>> wait_joined(duration timeout) const;
     /// @}
 
     /// Valid until `shut_down`. Use the node only on its own thread.
@@ -127,6 +134,7 @@ private:
         using asio::io_context::shutdown;
     };
 
+    PEERKIT_DECL void throw_if_forked() const;
     PEERKIT_DECL void run(borrowed<void> function);
     /// Does nothing after `shut_down`.
     PEERKIT_DECL void await(borrowed<asio::awaitable<void>> start);
@@ -154,6 +162,8 @@ private:
     std::atomic<std::thread::id> thread_id_;
     std::recursive_mutex lifecycle_; ///< orders calls with `shut_down`, and serialises those after it
     bool is_shut_down_ = false;
+    std::uint64_t process_id_;
+    std::shared_ptr<node_runner> leaked_; ///< this object, in a forked child
 };
 
 } // namespace net::detail

@@ -8,9 +8,8 @@
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/detail/tasks.hpp>
+#include <peerkit/sys/host.hpp>
 
-#include <asio/bind_cancellation_slot.hpp>
-#include <asio/cancellation_signal.hpp>
 #include <asio/error_code.hpp>
 #include <asio/use_awaitable.hpp>
 
@@ -23,7 +22,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-PEERKIT_DECL node_runner::node_runner() : inbox_{std::make_shared<detail::inbox>()} {}
+PEERKIT_DECL node_runner::node_runner()
+    : inbox_{std::make_shared<detail::inbox>()}, process_id_{sys::own_process_id()} {}
 PEERKIT_DECL node_runner::~node_runner() = default;
 
 PEERKIT_DECL result<std::shared_ptr<node_runner>> node_runner::create() {
@@ -49,6 +49,11 @@ PEERKIT_DECL result<void> node_runner::launch(std::shared_ptr<node_base> node) {
 }
 
 PEERKIT_DECL void node_runner::shut_down() {
+    if (is_forked()) {
+        // There is no thread to join, and closing the sockets would remove them from the parent's epoll set.
+        leaked_ = shared_from_this();
+        return;
+    }
     std::lock_guard const locked{lifecycle_};
     if (thread_.joinable()) {
         post_task(executor_, [this] {
@@ -68,6 +73,12 @@ PEERKIT_DECL void node_runner::shut_down() {
     node_.reset();
     work_.reset();
     loop_.shutdown(); // destroys the application's remaining coroutines
+}
+
+PEERKIT_DECL bool node_runner::is_forked() const noexcept { return sys::own_process_id() != process_id_; }
+
+PEERKIT_DECL void node_runner::throw_if_forked() const {
+    if (is_forked()) throw std::system_error{error{net_error::forked}.code()};
 }
 
 PEERKIT_DECL void node_runner::run(borrowed<void> function) {
@@ -143,6 +154,7 @@ PEERKIT_DECL message_handler node_runner::defer_to_poll(message_handler handler)
 }
 
 PEERKIT_DECL std::size_t node_runner::poll(duration timeout) {
+    throw_if_forked();
     return inbox_->poll(timeout, [this](gossip::event const& event) {
         if (auto const handler = on_event_.get()) (*handler)(event);
     });
@@ -179,13 +191,34 @@ PEERKIT_DECL void node_runner::collect_notices() {
     node_->on_notice([this](discovery::notice const& notice) { inbox_->push(notice); });
 }
 
-PEERKIT_DECL asio::awaitable<result<void>> node_runner::wait_joined(duration timeout) const {
-    asio::cancellation_signal signal;
-    watchdog const guard{executor_, std::make_shared<stop_state>(), timeout,
-                         [&signal] { signal.emit(asio::cancellation_type::terminal); }};
-    auto joined = co_await node_->async_joined(asio::bind_cancellation_slot(signal.slot(), asio::use_awaitable));
-    if (!joined && guard.timed_out()) co_return fail(net_error::not_joined);
-    co_return joined;
+PEERKIT_DECL subscription node_runner::watch(gossip::member_query query, members_handler handler) {
+    struct shared_watch {
+        replaceable_handler<members_handler> handler;
+        std::shared_ptr<detail::inbox::strand> order = std::make_shared<detail::inbox::strand>();
+        subscription on_node;
+        std::mutex mutex;
+        std::optional<std::vector<member_info>> latest;
+
+        std::optional<std::vector<member_info>> exchange(std::optional<std::vector<member_info>> next) {
+            std::lock_guard const locked{mutex};
+            return std::exchange(latest, std::move(next));
+        }
+    };
+    auto const state = std::make_shared<shared_watch>();
+    state->handler.set(std::move(handler));
+    auto const deliver = [state] {
+        auto const matching = state->exchange(std::nullopt);
+        if (auto const current = state->handler.get(); current && matching) (*current)(*matching);
+    };
+    auto const enqueue = [state, deliver, queue = inbox_](std::vector<member_info> const& matching) {
+        if (!state->exchange(matching)) queue->push(deliver, state->order);
+    };
+    state->on_node = call([&] { return node_->watch(std::move(query), enqueue); });
+    return subscription{[self = shared_from_this(), state] {
+        state->handler.set(nullptr);
+        self->call([&] { state->on_node.reset(); });
+        if (!self->is_own_thread()) self->inbox_->wait_until_free(*state->order);
+    }};
 }
 
 PEERKIT_DECL void node_runner::publish_members() {

@@ -23,6 +23,7 @@
 #include <peerkit/node/io/completion.hpp>
 #include <peerkit/node/io/discovery_runner.hpp>
 #include <peerkit/node/io/event_dispatcher.hpp>
+#include <peerkit/node/io/initial_entries.hpp>
 #include <peerkit/node/io/memory_keeper.hpp>
 #include <peerkit/node/io/message_handlers.hpp>
 #include <peerkit/node/io/node_context.hpp>
@@ -79,9 +80,13 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> start();
     /// Leaves, lets discovery withdraw what it has announced, waits for both or until patience is over, and stops.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> leave(std::shared_ptr<node_runtime> self);
-    /// Finishes `caller` when the node has joined, or with an error if it stops before.
+    /// These finish `caller` as `node_base::async_joined` and `node_base::async_settled` describe.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> await_join(std::shared_ptr<node_runtime> self,
+                                                                       duration timeout,
                                                                        std::shared_ptr<pending_operation> caller);
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> await_settled(std::shared_ptr<node_runtime> self,
+                                                                          duration timeout,
+                                                                          std::shared_ptr<pending_operation> caller);
     /// Destroys the functions of the application, and stops.
     PEERKIT_DECL void abandon() noexcept;
 
@@ -134,6 +139,10 @@ public:
     [[nodiscard]] std::vector<std::weak_ptr<trouble_source>>& trouble_sources() noexcept { return trouble_sources_; }
     [[nodiscard]] std::vector<std::weak_ptr<loss_source>>& loss_sources() noexcept { return loss_sources_; }
     [[nodiscard]] std::shared_ptr<void>& past_loss() noexcept { return past_loss_; }
+    /// Returns where entries go until the node starts; null once it has started or stopped.
+    [[nodiscard]] detail::initial_entries* entries_before_start() noexcept {
+        return started() || stopped() ? nullptr : &initial_entries_;
+    }
     [[nodiscard]] detail::trust_watcher& trust() noexcept { return trust_; }
     [[nodiscard]] detail::address_advertiser const& addresses() const noexcept { return addresses_; }
 
@@ -170,6 +179,7 @@ private:
         if (store_ && key) store_->announced(key->incarnation);
         auto const impairment = gossip::detail::impairment_of(wire::record_view::trusted(record));
         search_.on_announcement_changed();
+        subscribers_.tell_watches(gossip::event_kind::member_updated);
         // The engine changes this by itself, and emits events only about other members.
         if (std::exchange(own_impairment_, impairment) != impairment)
             subscribers_.before_own_change(gossip::event_kind::member_updated);
@@ -207,12 +217,14 @@ private:
     std::vector<std::weak_ptr<trouble_source>> trouble_sources_;
     std::vector<std::weak_ptr<loss_source>> loss_sources_;
     std::shared_ptr<void> past_loss_; ///< keeps the source for a map that has closed
+    detail::initial_entries initial_entries_;
     crypto::secure_rng random_;
     bool is_new_cluster_;
     result<void> leave_outcome_ = fail(net_error::stopped);
 
     time_point knows_members_at_ = never;
     time_point last_backlog_progress_{};
+    time_point last_member_change_{};
     bool has_search_result_ = false;
     std::vector<std::shared_ptr<pending_operation>> joining_;
     std::shared_ptr<gate> left_; ///< exists once the node leaves; opened when it has left

@@ -66,7 +66,7 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::leave(std::shared_ptr<node_runt
     self->stop();
 }
 
-PEERKIT_DECL asio::awaitable<void> node_runtime::await_join(std::shared_ptr<node_runtime> self,
+PEERKIT_DECL asio::awaitable<void> node_runtime::await_join(std::shared_ptr<node_runtime> self, duration timeout,
                                                             std::shared_ptr<pending_operation> caller) {
     if (auto const ready = self->check_running(); !ready) {
         caller->finish({fail(ready.error())});
@@ -74,9 +74,27 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::await_join(std::shared_ptr<node
         caller->finish({});
     } else {
         std::erase_if(self->joining_, [](auto const& other) { return other->finished(); }); // cancelled ones
-        self->joining_.push_back(std::move(caller));
+        std::weak_ptr const waiting = self->joining_.emplace_back(std::move(caller));
+        if (timeout == duration::max()) co_return;
+        co_await detail::pause_till(self->executor(), self->stopping(), saturating_add(self->now(), timeout));
+        if (auto const late = waiting.lock()) late->finish({fail(net_error::not_joined)});
     }
-    co_return;
+}
+
+PEERKIT_DECL asio::awaitable<void> node_runtime::await_settled(std::shared_ptr<node_runtime> self, duration timeout,
+                                                               std::shared_ptr<pending_operation> caller) {
+    time_point const deadline = saturating_add(self->now(), timeout);
+    duration const period = self->tunables().probe_period;
+    while (!caller->finished()) {
+        if (auto const running = self->check_running(); !running) co_return caller->finish({fail(running.error())});
+        bool const knows_members = self->knows_members() && !self->may_have_unseen_peers();
+        bool const is_quiet = self->now() - self->last_member_change_ >= 2 * period &&
+                              self->logic().engine().count(membership::member_state::suspect) == 0;
+        if (knows_members && is_quiet) co_return caller->finish({});
+        if (self->now() >= deadline)
+            co_return caller->finish({fail(knows_members ? net_error::not_settled : net_error::not_joined)});
+        co_await detail::pause_till(self->executor(), self->stopping(), std::min(deadline, self->now() + period / 10));
+    }
 }
 
 PEERKIT_DECL bool node_runtime::expects_cluster() {
@@ -117,6 +135,8 @@ PEERKIT_DECL void node_runtime::carry_out() {
 PEERKIT_DECL result<void> node_runtime::begin() {
     if (auto const done = logic().start(now(), outbox()); !done) return done;
     set_started();
+    initial_entries_.apply(logic(), now());
+    last_member_change_ = now();
     search_.start(store_);
     if (store_) begin_storing();
     trust_.apply_initial_access();
@@ -265,6 +285,9 @@ PEERKIT_DECL void node_runtime::emit_event(gossip::event const& in_outbox) {
     gossip::event const event = in_outbox; // a copy, because a handler may grow the outbox
     subscribers_.enqueue(event);
     if (store_ && event.kind <= member_removed) store_->touch();
+    if (event.kind == member_up || event.kind == member_dead || event.kind == member_left ||
+        event.kind == member_restarted)
+        last_member_change_ = now();
     if (event.kind == announced) {
         bool const may_get_answers = event.count != 0 || search_.is_searching();
         duration const patience = may_get_answers ? 3 * tunables().probe_period : duration{};

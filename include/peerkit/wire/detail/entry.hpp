@@ -38,8 +38,11 @@ class entry_view {
 public:
     static constexpr std::size_t head = 17; ///< owner, version, flags
     static constexpr std::size_t signature_size = 64;
+    /// What a session adds to an entry: the size of the value, and a block.
+    static constexpr std::size_t session_size = 2 + 3 + 8;
     /// The size of the largest entry that this version writes.
-    static constexpr std::size_t most = head + 1 + limits::entry_key + limits::entry_value + signature_size;
+    static constexpr std::size_t most =
+        head + 1 + limits::entry_key + limits::entry_value + session_size + signature_size;
 
     /// Checks an entry, except for its signature. Blocks that a later version added behind the value are kept and
     /// ignored.
@@ -51,13 +54,15 @@ public:
     [[nodiscard]] static entry_view trusted(byte_view bytes) noexcept { return entry_view{bytes}; }
 
     /// Returns the size of an entry with its signature.
-    [[nodiscard]] static constexpr std::size_t size_of(std::string_view key, std::size_t value) noexcept {
-        return head + 1 + key.size() + value + signature_size;
+    [[nodiscard]] static constexpr std::size_t size_of(std::string_view key, std::size_t value,
+                                                       bool has_session = false) noexcept {
+        return head + 1 + key.size() + value + (has_session ? session_size : 0) + signature_size;
     }
     /// Writes an entry without its signature to the front of `to`, which must have at least `size_of` bytes. Returns
     /// the bytes to sign; an empty view if key, value or version are invalid. An erased entry has no value.
     [[nodiscard]] PEERKIT_DECL static byte_view write(byte_span to, short_id owner, std::uint64_t version,
-                                                      std::string_view key, byte_view value, bool erased) noexcept;
+                                                      std::string_view key, byte_view value, bool erased,
+                                                      std::uint64_t session = 0) noexcept;
 
     /// Returns the short id of the member that made the entry.
     [[nodiscard]] PEERKIT_DECL short_id owner() const noexcept;
@@ -69,6 +74,12 @@ public:
     [[nodiscard]] std::string_view key() const noexcept { return as_text(bytes_.subspan(head + 1, key_size())); }
     /// Returns the value.
     [[nodiscard]] PEERKIT_DECL byte_view value() const noexcept;
+    /// Returns the `record_view::session` of its owner to which the entry is tied; 0 if it outlives restarts.
+    [[nodiscard]] PEERKIT_DECL std::uint64_t session() const noexcept;
+    /// Returns true unless the entry is tied to another session than this one. It then counts as erased.
+    [[nodiscard]] bool applies_to(std::uint64_t owners_session) const noexcept {
+        return !has_blocks() || session() == 0 || session() == owners_session;
+    }
     /// Returns the bytes that the signature covers.
     [[nodiscard]] byte_view signed_part() const noexcept { return bytes_.first(bytes_.size() - signature_size); }
     /// Returns the signature.
@@ -81,6 +92,7 @@ public:
 private:
     static constexpr std::byte erased_bit{1};
     static constexpr std::byte blocks_bit{2};
+    static constexpr std::uint8_t session_block = 1;
 
     explicit entry_view(byte_view bytes) noexcept : bytes_{bytes} {}
     /// The size of the value is in front of it, and blocks are behind it.

@@ -17,6 +17,12 @@ PEERKIT_DECL byte_view entry_view::value() const noexcept {
     return has_blocks() ? rest.subspan(2, load_big<std::uint16_t>(rest.data())) : rest;
 }
 
+PEERKIT_DECL std::uint64_t entry_view::session() const noexcept {
+    if (!has_blocks()) return 0;
+    auto const block = find_block(signed_part().subspan(head + 1 + key_size() + 2 + value().size()), session_block);
+    return block && block->size() >= 8 ? load_big<std::uint64_t>(block->data()) : 0;
+}
+
 PEERKIT_DECL short_id entry_marks_view::owner() const noexcept {
     return static_cast<short_id>(load_big<std::uint64_t>(body_.data()));
 }
@@ -49,15 +55,23 @@ PEERKIT_DECL result<entry_view> entry_view::parse(byte_view bytes) noexcept {
 }
 
 PEERKIT_DECL byte_view entry_view::write(byte_span to, short_id owner, std::uint64_t version, std::string_view key,
-                                         byte_view value, bool erased) noexcept {
+                                         byte_view value, bool erased, std::uint64_t session) noexcept {
     if (!check_entry_key(key) || value.size() > limits::entry_value || (erased && !value.empty())) return {};
-    if (version == 0 || version >= limits::incarnation || to.size() < size_of(key, value.size())) return {};
+    if (version == 0 || version >= limits::incarnation || to.size() < size_of(key, value.size(), session != 0))
+        return {};
     byte_writer out{to};
     out.u64(static_cast<std::uint64_t>(owner));
     out.u64(version);
-    out.u8(erased ? std::to_integer<std::uint8_t>(erased_bit) : std::uint8_t{0});
+    out.u8(
+        std::to_integer<std::uint8_t>((erased ? erased_bit : std::byte{}) | (session != 0 ? blocks_bit : std::byte{})));
     out.short_bytes(as_bytes(key));
+    if (session != 0) out.u16(static_cast<std::uint16_t>(value.size()));
     out.bytes(value);
+    if (session != 0) {
+        out.u8(session_block);
+        out.u16(sizeof session);
+        out.u64(session);
+    }
     return out.written();
 }
 

@@ -61,7 +61,7 @@ TEST_CASE("the largest entry fits a datagram beside a ping") {
     bytes room(limits::packet);
     wire::packet_writer packet{room};
     CHECK(packet.ping(1, 1));
-    CHECK(entry_view::size_of(std::string(limits::entry_key, 'k'), limits::entry_value) == entry_view::most);
+    CHECK(entry_view::size_of(std::string(limits::entry_key, 'k'), limits::entry_value, true) == entry_view::most);
     CHECK_FALSE(packet.body(message_type::entry, entry_view::most).empty());
 }
 
@@ -206,4 +206,17 @@ TEST_CASE("marks that do not ascend and too many of them are refused, flags of l
     wire::packet_writer tight{byte_span{room}.first(wire::message_head + entry_marks_view::head + 3)};
     CHECK_FALSE(entry_marks_view::write(tight, short_id{9}, true, 0, std::array{1U}));
     CHECK(tight.empty());
+}
+
+TEST_CASE("an entry that is tied to a session applies to no other") {
+    for (std::uint64_t const session : {0U, 7U}) {
+        bytes encoded(entry_view::size_of("k", 1, session != 0));
+        REQUIRE_FALSE(entry_view::write(encoded, short_id{9}, 1, "k", as_bytes("v"), false, session).empty());
+        auto const entry = entry_view::parse(encoded);
+        REQUIRE(entry);
+        CHECK(as_text(entry->value()) == "v");
+        CHECK(entry->session() == session);
+        CHECK(entry->applies_to(7));
+        CHECK(entry->applies_to(8) == (session == 0));
+    }
 }

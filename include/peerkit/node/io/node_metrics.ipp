@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Bodies of net/node_metrics.hpp.
-#ifndef PEERKIT_HTTP_API_DETAIL_NODE_METRICS_IPP
-#define PEERKIT_HTTP_API_DETAIL_NODE_METRICS_IPP
+#ifndef PEERKIT_NODE_IO_NODE_METRICS_IPP
+#define PEERKIT_NODE_IO_NODE_METRICS_IPP
 
 #include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/detail/json_writer.hpp>
@@ -208,6 +208,11 @@ inline void write_node(node_base const& of, metrics_writer& out) {
 }
 
 } // namespace detail
+
+PEERKIT_DECL void visit_metrics(node_base const& of, metric_visitor visit) {
+    metrics_writer out{"peerkit_node", std::move(visit)};
+    detail::write_node(of, out);
+}
 
 PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format) {
     metrics_writer out{"peerkit_node", format};
