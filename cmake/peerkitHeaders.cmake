@@ -38,7 +38,7 @@ peerkit_assign_headers(dns net/cares_resolver.hpp discovery/io/cares_*)
 peerkit_assign_headers(api http_api.hpp http_api/*)
 
 # Asio.
-peerkit_assign_headers(net maps.hpp node.hpp pubsub.hpp streams.hpp net/* io/* */io/* http/*
+peerkit_assign_headers(net maps.hpp node.hpp pubsub.hpp shared_state.hpp streams.hpp net/* io/* */io/* http/*
     sys/async.hpp sys/datagrams.hpp)
 
 # simdjson.

@@ -8,6 +8,7 @@ add_custom_target(peerkit_examples)
 
 if(PEERKIT_BUILD_EXAMPLES)
     # Each links the smallest target that has what it uses: peerkit::node, unless it is named here.
+    set(example_alert_sender_components data)
     set(example_bare_engine_components keys)
     set(example_cache_components data)
     set(example_chat_components data)
@@ -15,13 +16,14 @@ if(PEERKIT_BUILD_EXAMPLES)
     set(example_replay_components keys)
     set(example_sans_io_components keys)
     set(example_send_file_components data)
+    set(example_simulate_alert_sender_components simnet)
     set(example_simulate_cache_components simnet)
     set(example_simulate_job_queue_components simnet)
     set(example_simulate_partition_components engine)
 
     file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
     if(WIN32)
-        list(FILTER sources EXCLUDE REGEX "/(chat|sans_io|shared_settings)\\.cpp$") # they wait for descriptors of POSIX
+        list(FILTER sources EXCLUDE REGEX "/(alert_sender|chat|sans_io|shared_settings)\\.cpp$") # POSIX descriptors
     endif()
     if(NOT TARGET peerkit::cares_resolver)
         list(FILTER sources EXCLUDE REGEX "/composed_node\\.cpp$")

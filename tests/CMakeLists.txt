@@ -228,7 +228,7 @@ foreach(target IN ITEMS peerkit_unit_gossip peerkit_unit_sim)
 endforeach()
 
 if(PEERKIT_BUILD_EXAMPLES)
-    foreach(name IN ITEMS bare_engine simulate_cache simulate_job_queue)
+    foreach(name IN ITEMS bare_engine simulate_alert_sender simulate_cache simulate_job_queue)
         peerkit_add_test(examples.${name} LABELS simulations NEEDS example_${name} COMMAND example_${name})
     endforeach()
 endif()

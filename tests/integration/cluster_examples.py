@@ -7,6 +7,7 @@ import http.client
 import os
 import pathlib
 import secrets
+import signal
 import socket
 import subprocess
 import tempfile
@@ -105,6 +106,58 @@ class ClusterExamples(ExamplesCase):
         read_back(third, "a process has left")
         second.kill()
         read_back(third, "a process was killed")
+
+    def test_alerts_are_sent_once_and_their_log_survives_a_kill_a_rolling_restart_and_a_split(self) -> None:
+        nodes = [self.start("alert_sender", number) for number in range(3)]
+        sent: list[str] = []
+
+        def log_of(node: "subprocess.Popen[str]") -> list[str]:
+            """The records, and then the node's status."""
+            node.stdin.write("?\n")
+            lines: list[str] = []
+            while not lines or not lines[-1].startswith("members "):
+                line = node.stdout.readline()
+                self.assertTrue(line, "the process has exited")
+                (sent if line.startswith("notify ") else lines).append(line.rstrip("\n"))
+            return lines
+
+        def agree(records: int) -> bool:
+            logs = [log_of(node) for node in nodes]
+            return logs[0] == logs[1] == logs[2] and logs[0][records:] == ["members 3 ready 1"]
+
+        def fire() -> None:
+            for node in nodes:
+                node.stdin.write("".join(f"alert {number}\n" for number in range(2000)))
+            time.sleep(5)  # the last node's turn is over
+            self.until(lambda: agree(2000), "all have logged the alerts")
+            self.assertEqual(len(sent), 2000)
+
+        self.until(lambda: agree(0), "the nodes are ready")
+        fire()
+        nodes[0].kill()
+        for number in (0, 1, 2, 0):
+            nodes[number].stdin.close()
+            nodes[number].wait()
+            nodes[number] = self.start("alert_sender", number)
+            self.until(lambda: agree(2000), "the restarted node has the log", 60)
+        fire()
+
+        # Each side gets the alert while the other is stopped.
+        for running, stopped in ((nodes[:1], nodes[1:]), (nodes[1:], nodes[:1])):
+            for node in stopped:
+                node.send_signal(signal.SIGSTOP)
+            for node in running:
+                node.send_signal(signal.SIGCONT)
+            size = f"members {len(running)} "
+            self.until(lambda node=running[0], size=size: log_of(node)[-1].startswith(size), "it is cut off", 60)
+            running[0].stdin.write("split\n")
+            time.sleep(3)
+            self.until(lambda node=running[0]: len(log_of(node)) == 2002, "it has notified")
+            if running == nodes[:1]:
+                earlier = log_of(nodes[0])[-2]
+        nodes[0].send_signal(signal.SIGCONT)
+        self.until(lambda: agree(2001), "the logs have merged", 90)
+        self.assertEqual(log_of(nodes[1])[-2], earlier)
 
     def test_a_job_queue_does_more_jobs_than_may_be_under_way(self) -> None:
         self.start("job_queue", 0, "work")

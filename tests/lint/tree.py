@@ -27,6 +27,7 @@ ENTRY_HEADERS = {
     "policies.hpp": "node",
     "discovery.hpp": "discovery",
     "pubsub.hpp": "data",
+    "shared_state.hpp": "data",
     "streams.hpp": "data",
     "maps.hpp": "data",
     "http_api.hpp": "api",

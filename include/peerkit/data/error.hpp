@@ -54,6 +54,7 @@ enum class data_error : std::uint16_t {
     was_reverted,           ///< This node was reverted to a snapshot, and has recovered.
     other_kind_stored,      ///< The directory has a map with this name, but of the other kind.
     sole_copy_discarded,    ///< The node left with data that was neither on its disk nor on another replica.
+    state_too_large,        ///< A shared state exceeds `max_state_bytes`; position is that limit.
 };
 
 } // namespace data
@@ -64,7 +65,8 @@ struct domain_of<data::data_error> {
     using enum error_detail;
     static constexpr detail::error_row<data::data_error, internal> rows[]{
         {{}, "unknown data error"},
-        {name_in_use, "the node already has pub/sub or streams open, or a map or listener with this name"},
+        {name_in_use,
+         "the node already has pub/sub or streams open, or a map, shared state or listener with this name"},
         {bad_option, "an option has an invalid value"},
         {key_too_long, "the key is too long", limit},
         {value_too_large, "the value or message is too large", limit},
@@ -74,7 +76,7 @@ struct domain_of<data::data_error> {
         {map_full, "the map is full; erase keys, or raise max_bytes", limit},
         {disk_behind, "too many changes are waiting for the disk, which is full or too slow"},
         {not_confirmed, "too few replicas acknowledged the writes in time", count},
-        {not_ready, "this node has not finished its initial sync of the map"},
+        {not_ready, "this node has not finished its initial sync of the map or shared state"},
         {too_few_owners, "there are too few replicas for the write quorum", count},
         {not_handed_over, "the handoff timed out with partitions remaining", count},
         {owners_changing, "the key's replicas did not agree on its placement in time"},
@@ -106,6 +108,7 @@ struct domain_of<data::data_error> {
         {other_kind_stored, "the directory has the other kind of map with this name; back it up and restore it, or "
                             "move its file away; see upgrade step \"Map files\""},
         {sole_copy_discarded, "the node left with map data that no other replica is known to have"},
+        {state_too_large, "the shared state is larger than max_state_bytes", limit},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -31,6 +31,8 @@ namespace net {
 
 namespace detail {
 
+class data_link;
+class state_replica;
 struct streams_state;
 
 /// Refers to a stream or a listener, which may have been closed.
@@ -276,6 +278,11 @@ public:
     }
 
 private:
+    friend class detail::state_replica;
+
+    /// Runs streams of their own on a link, beside those of the application.
+    [[nodiscard]] PEERKIT_DECL static streams on_link(std::shared_ptr<detail::data_link> const& link,
+                                                      data::stream_options const& options);
     streams(detail::stream_ref ref, subscription closer) noexcept : ref_{std::move(ref)}, closer_{std::move(closer)} {}
     PEERKIT_DECL static void start_connect(detail::stream_ref const& ref, node_id const& member, std::string_view name,
                                            completer<stream> const& done);

@@ -5,4 +5,7 @@
 #include <peerkit/data/maps/io/partitioned_map.ipp>
 #include <peerkit/data/maps/io/replicated_map.ipp>
 #include <peerkit/data/pubsub/io/pubsub.ipp>
+#include <peerkit/data/state/io/shared_state.ipp>
+#include <peerkit/data/state/io/state_exchange.ipp>
+#include <peerkit/data/state/io/state_replica.ipp>
 #include <peerkit/data/streams/io/streams.ipp>

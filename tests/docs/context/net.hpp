@@ -37,10 +37,12 @@
 #include <peerkit/net/registry_server.hpp>
 #include <peerkit/net/registry_thread.hpp>
 #include <peerkit/net/replicated_map.hpp>
+#include <peerkit/net/shared_state.hpp>
 #include <peerkit/net/streams.hpp>
 #include <peerkit/net/thread_partitioned_map.hpp>
 #include <peerkit/net/thread_pubsub.hpp>
 #include <peerkit/net/thread_replicated_map.hpp>
+#include <peerkit/net/thread_shared_state.hpp>
 #include <peerkit/net/thread_streams.hpp>
 #include <peerkit/node/io/node_id_file.hpp>
 #include <peerkit/node/node_logic.hpp>
@@ -56,6 +58,7 @@
 
 #include <fcntl.h>
 
+#include <atomic>
 #include <cerrno>
 #include <map>
 #include <memory>

@@ -13,12 +13,14 @@
 #include <peerkit/net/coroutine_strategy.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/key_owners.hpp>
+#include <peerkit/net/node_metrics.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/or_throw.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/pubsub.hpp>
 #include <peerkit/net/replicated_map.hpp>
 #include <peerkit/net/shared_map.hpp>
+#include <peerkit/net/thread_shared_state.hpp>
 #include <peerkit/net/thread_streams.hpp>
 #include <peerkit/node.hpp>
 #include <peerkit/registry/make_strategy.hpp>
@@ -36,6 +38,8 @@
 
 #include <iostream>
 #include <memory>
+#include <set>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <thread>

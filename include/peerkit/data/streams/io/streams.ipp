@@ -89,10 +89,15 @@ PEERKIT_DECL result<streams> streams::open(node_base& local_node, data::stream_o
     if (auto const checked = data::detail::stream_machine::check(options); !checked) return fail(checked.error());
     auto const link = detail::data_link::open(local_node, "peerkit/streams");
     if (!link) return fail(link.error());
+    return on_link(*link, options);
+}
+
+PEERKIT_DECL streams streams::on_link(std::shared_ptr<detail::data_link> const& link,
+                                      data::stream_options const& options) {
     auto const state = std::make_shared<detail::streams_state>(
-        detail::streams_state{*link, std::make_shared<data::detail::stream_machine>(**link, options)});
+        detail::streams_state{link, std::make_shared<data::detail::stream_machine>(*link, options)});
     state->link->run(state->machine);
-    return streams{{state, local_node.executor()}, subscription{[state] { state->link->close(); }}};
+    return streams{{state, link->executor()}, subscription{[state] { state->link->close(); }}};
 }
 
 PEERKIT_DECL result<stream_listener> streams::listen(std::string_view name) {
