@@ -62,7 +62,9 @@ private:
     static constexpr std::chrono::seconds turn{2}, patience{15};
 
     asio::awaitable<void> notify_in_turn(std::string alert) {
-        // A duplicate is better than no notification, so a node that cannot get the log goes on without it.
+        // A duplicate is better than no notification, so these go on after their timeouts.
+        if (!has_settled_) (void)co_await node_.async_settled(patience);
+        has_settled_ = true;
         auto const synced = co_await shared_.async_ready(patience);
         if (!synced && synced.error() != peerkit::data::data_error::not_ready) co_return;
         auto const waited = co_await node_.sleep(turn * position_);
@@ -76,6 +78,7 @@ private:
     std::function<void(std::string const&)> notify_;
     notification_log log_;
     net::shared_state shared_;
+    bool has_settled_ = false; ///< the position means nothing until the first members are known
     std::ptrdiff_t position_ = 0;
     net::subscription members_;
 };

@@ -95,6 +95,15 @@ TEST_CASE("gossip stays evenly spread and fast after many departures") {
     PEERKIT_CHECK_WORLD(world);
 }
 
+TEST_CASE("workers that keep failing silently are not mistaken for a mass join") {
+    cluster world{20, 2};
+    REQUIRE(world.joined);
+    for (unsigned i = 0; i < 150; ++i) {
+        world.after(3s + i * 500ms + 40s, [&world, worker = 20 + i] { CHECK_FALSE(world.counts(0, worker)); });
+    }
+    pass_workers(world, 150, departure::power_off);
+}
+
 TEST_CASE("a joiner verifies only the latest tombstones") {
     cluster world{member_count(), 2};
     REQUIRE(world.joined);

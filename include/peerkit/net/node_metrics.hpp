@@ -17,8 +17,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Calls `visit` for each sample of the metrics that `metrics_text` returns, so that they can feed an existing registry.
-/// Call it on the node's executor.
+/// Calls `visit` for each sample of the metrics that `metrics_text` returns, so that they can feed an existing
+/// registry. Call it on the node's executor.
 /// @par Example
 /// @code
 /// net::visit_metrics(node, [](metric_sample const& m) { log(m.name, m.value); });

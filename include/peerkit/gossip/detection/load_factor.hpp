@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <utility>
+#include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
@@ -28,8 +28,11 @@ namespace gossip::detail {
 /// Slow members have no effect, except during a mass join. A fair scheduler then starves the nodes that are verifying
 /// the newcomers, while those that cause the load see no late timers, and doubling would react only after they had all
 /// accused each other. So three slow members raise the factor at once. How far, and for how long that remains
-/// possible, is in proportion to the number of newcomers. If they were all merely silent, they may have failed instead,
-/// so that factor is provisional: it returns to 1 in a single step.
+/// possible, is in proportion to the number of newcomers.
+///
+/// Members that are merely silent may have failed instead, so the factor that they cause is provisional. Unless a
+/// member turns out to be slow within one hold, it returns to 1 and silence counts no more. Otherwise churn would feed
+/// on itself: failures that are detected late look like growth.
 class load_factor {
 public:
     static constexpr int hold_periods = 10;
@@ -67,6 +70,7 @@ public:
             baseline_until_ = now + window;
             baseline_ = members;
             growth_ = 0;
+            if (silence_ == silence::means_failure) silence_ = silence::untested;
         }
         if (members < baseline_ + std::max<std::size_t>(mass_join_size, growth_ + 1)) return;
         growth_ = static_cast<unsigned>(members - baseline_);
@@ -77,37 +81,35 @@ public:
 
     /// Handles a member that has failed a probe or become a suspect.
     void on_silent_member(short_id member, time_point now, tunables const& tuning) noexcept {
-        if (!is_mass_join(now)) return;
-        auto* const known = std::ranges::find(slow_.data(), &slow_.back(), member, &sighting::member);
-        std::rotate(slow_.data(), known, known + 1);
-        slow_.front() = {member, now};
-        if (slow_.back().at < now - stretch(hold(tuning))) return;
-        // Three quarters of the default limit still let a healthy node detect a failure within a minute.
-        unsigned const limit = (3U * tuning.max_load_factor + 3U) / 4U;
-        if (value_ == 1) is_provisional_ = true;
-        hold_at(std::max(value_, std::min(growth_ / newcomers_per_step, limit)), now, tuning);
+        if (!is_third_slow(member, now, tuning) || silence_ != silence::untested) return;
+        if (value_ == 1) silence_ = silence::provisional;
+        raise_for_mass_join(now, tuning);
     }
     /// Handles a member that acked too late or refuted a suspicion, or this node if its timer was late. Unlike a silent
     /// member it has not crashed, so it prolongs the mass join.
     void on_slow_member(short_id member, time_point now, tunables const& tuning) noexcept {
-        on_silent_member(member, now, tuning);
-        is_provisional_ = false;
+        silence_ = silence::untested;
+        if (is_third_slow(member, now, tuning)) raise_for_mass_join(now, tuning);
         if (is_mass_join(now) && value_ > 1) mass_join_until_ = mass_join_limit_;
     }
 
     /// Handles a member's closed port, which suggests that members are silent because they have crashed.
     void on_crash(time_point now) noexcept {
         mass_join_until_ = std::min(mass_join_until_, now);
-        if (is_provisional_) next_ = now;
+        if (silence_ == silence::provisional) next_ = now;
     }
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     void tick(time_point now, tunables const& tuning) noexcept {
-        hold_at(std::exchange(is_provisional_, false) ? 1 : value_ / 2, now, tuning);
+        bool const was_mistaken = silence_ == silence::provisional;
+        if (was_mistaken) silence_ = silence::means_failure;
+        hold_at(was_mistaken ? 1 : value_ / 2, now, tuning);
     }
 
 private:
+    /// What this node makes of silent members.
+    enum class silence : std::uint8_t { untested, provisional, means_failure };
     struct sighting {
         short_id member{};
         time_point at = time_point::min();
@@ -115,13 +117,26 @@ private:
 
     [[nodiscard]] static duration hold(tunables const& tuning) noexcept { return tuning.probe_period * hold_periods; }
 
+    /// Notes a slow or silent member during a mass join, and returns whether there have recently been three.
+    [[nodiscard]] bool is_third_slow(short_id member, time_point now, tunables const& tuning) noexcept {
+        if (!is_mass_join(now)) return false;
+        auto* const known = std::ranges::find(slow_.data(), &slow_.back(), member, &sighting::member);
+        std::rotate(slow_.data(), known, known + 1);
+        slow_.front() = {member, now};
+        return slow_.back().at >= now - stretch(hold(tuning));
+    }
+    void raise_for_mass_join(time_point now, tunables const& tuning) noexcept {
+        // Three quarters of the default limit still let a healthy node detect a failure within a minute.
+        unsigned const limit = (3U * tuning.max_load_factor + 3U) / 4U;
+        hold_at(std::max(value_, std::min(growth_ / newcomers_per_step, limit)), now, tuning);
+    }
     void hold_at(unsigned value, time_point now, tunables const& tuning) noexcept {
         value_ = std::min<unsigned>(value, tuning.max_load_factor);
         next_ = value_ > 1 ? now + hold(tuning) : never;
     }
 
     unsigned value_ = 1;
-    bool is_provisional_ = false;
+    silence silence_ = silence::untested;
     time_point next_ = never;
     time_point late_since_{};
     time_point late_until_ = time_point::min();

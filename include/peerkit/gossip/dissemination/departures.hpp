@@ -66,7 +66,7 @@ public:
     PEERKIT_DECL void on_inserted(context node, slot at, bool as_departed) noexcept;
 
     /// Call when another member agrees on who is alive. This node's local verdicts are then that member's too.
-    PEERKIT_DECL static void confirm_local_verdicts(context node) noexcept;
+    PEERKIT_DECL static void confirm_local_verdicts(context node, slot partner) noexcept;
 
     /// Merges the elements of a message, if it has any. Returns false if it is malformed.
     PEERKIT_DECL bool merge(context node, byte_view body, short_id sender);

@@ -51,8 +51,10 @@ PEERKIT_DECL void departures::on_inserted(context node, slot at, bool as_departe
 
 // ---- Merging --------------------------------------------------------------------------------------------------------
 
-PEERKIT_DECL void departures::confirm_local_verdicts(context node) noexcept {
-    if (node.table().count(member_state::dead) == 0) return;
+PEERKIT_DECL void departures::confirm_local_verdicts(context node, slot partner) noexcept {
+    if (partner == no_slot || node.table().count(member_state::dead) == 0) return;
+    // Right after an outage of the whole network, the first nodes to meet agree that all others are dead.
+    if (node.now() - node.table()[partner].since < 15 * node.tunables().probe_period) return;
     for (slot at = 0; at < node.table().end(); ++at) {
         member& row = node.table()[at];
         if (row.used && row.locally_dead()) row.set_departure(membership::departure::confirmed);

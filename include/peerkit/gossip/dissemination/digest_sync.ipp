@@ -113,7 +113,7 @@ PEERKIT_DECL void digest_sync::compare_live(context node, response_state& to, bo
 
     if (theirs.kind == wire::digest_kind::answer) {
         if (!is_initiator) return node.refuse(gossip_error::unexpected_ack);
-        if (equal) node.departures().confirm_local_verdicts(node);
+        if (equal) node.departures().confirm_local_verdicts(node, node.sender_slot(from));
         // A lossy node is unlikely to get through the remaining steps at the first attempt.
         if (equal || node.self().diagnosis().reason != impairment::lossy) next_retry_ = never;
         if (to.frame == nullptr)

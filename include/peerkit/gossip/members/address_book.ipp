@@ -53,7 +53,7 @@ PEERKIT_DECL void address_book::choose(member& row) const noexcept {
     if (!row.several) return;
     dial_order const order = ordered(row);
     if (!row.proven) row.address = safest(row, order) & 7U;
-    if (rank_of(order, row.address) > order.rank[0]) row.look = 1;
+    if (row.proven ? rank_of(order, row.address) > order.rank[0] : row.address != order.index[0]) row.look = 1;
 }
 
 /// A private subnet only looks close: another site may use the same one, whereas an overlay address is unique.
@@ -92,7 +92,7 @@ PEERKIT_DECL void address_book::heard(member& row, announced_address const& from
     // It gets through from there; whether anything gets through to there, a probe will show.
     if (!row.proven && (!row.has_answered(row.address) || row.has_answered(from.index))) {
         use(row, from.index);
-        choose(row);
+        if (from.index != order.index[0]) row.look = 1;
     } else if (rank < rank_of(order, row.address)) {
         row.look = 1;
     }

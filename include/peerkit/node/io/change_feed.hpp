@@ -30,7 +30,7 @@ public:
 
     /// @param is_update null for the changes that `gossip::member_changes` collects by itself
     change_feed(asio::any_io_executor const& executor, handler on_batch, gossip::member_changes::options const& options,
-                filter is_update)
+                filter is_update = nullptr)
         : timer_{executor}, on_batch_{std::move(on_batch)}, changes_{options}, is_update_{is_update} {}
 
     [[nodiscard]] bool is_closed() const noexcept { return !on_batch_; }

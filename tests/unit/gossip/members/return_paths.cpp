@@ -48,7 +48,7 @@ TEST_CASE("traffic switches to the return path after three consecutive acks ther
     fixture f;
     slot const at = f.add(1);
     ip_endpoint const announced = tests::address_of(1);
-    address_book::prove(f.table[at], announced);
+    address_book{}.prove(f.table[at], announced);
     f.paths.heard(f.table, at, nat_mapping);
     CHECK(f.endpoints(at) == texts{"10.0.0.1:9000", "198.51.100.7:40001"});
     CHECK_FALSE(f.ack(at, nat_mapping, 2));
