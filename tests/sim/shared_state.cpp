@@ -8,6 +8,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -158,21 +159,41 @@ TEST_CASE("an update replaces an unsent one with its key, and the limits are err
     CHECK_FALSE(net::shared_state::open(world[0], std::string(50, 'n'), other));
 }
 
-TEST_CASE("flush and leave deliver more updates than can be broadcast at once") {
-    for (bool const is_leaving : {false, true}) {
-        set_cluster world{3};
+TEST_CASE("when flush or leave succeeds, three other replicas or all have merged every update") {
+    for (std::uint64_t const seed : sim::seeds(full() ? 200 : 16)) {
+        INFO("seed ", seed);
+        auto const count = static_cast<node_index>(2 + seed % 4);
+        bool const is_leaving = seed / 4 % 2 != 0;
+        std::size_t const updates = seed % 3 == 0 ? 120 : 1 + seed % 10;
+        set_cluster world{count, seed};
+        world.deploy<bystander>(3);
         world.run_for(10s);
-        for (int i = 0; i < 200; ++i) REQUIRE(world.apps[0].add(std::to_string(i) + std::string(50'000, 'x')));
-        if (is_leaving) {
-            world.leave(0);
-        } else {
+        for (std::size_t i = 0; i < updates; ++i)
+            REQUIRE(world.apps[0].add(std::to_string(i) + std::string(50'000, 'x')));
+        if (is_leaving)
+            CHECK(world.run(0, world[0].leave()));
+        else
             CHECK(world.run(0, world[0].flush(30s)));
-            world.crash(0);
-        }
-        world.run_for(1min);
-        CHECK(world.apps[1].state.lines.size() == 200);
-        CHECK(world.apps[2].state.lines.size() == 200);
+        node_index complete = 0;
+        for (node_index i = 1; i < count; ++i) complete += world.apps[i].state.lines.size() == updates ? 1U : 0U;
+        CHECK(complete >= std::min<node_index>(3, count - 1));
     }
+}
+
+TEST_CASE("members without a replica do not confirm updates, and a leave right after a partition delivers them") {
+    set_cluster world{2};
+    world.deploy<bystander>(3);
+    world.run_for(10s);
+    world.net().partition({{1}});
+    CHECK(world.apps[0].add("unshared"));
+    CHECK(world.run(0, world[0].flush(2min)).error() == net::net_error::not_delivered);
+    world.net().heal();
+    REQUIRE(world.run_until([&] { return world[0].alive_count() == 5; }, 2min, 1ms));
+    CHECK(world.run(0, world[0].leave()));
+    CHECK(world.apps[1].state.lines.contains("unshared"));
+    CHECK(world.apps[1].add("of the last replica"));
+    world.run_for(10s);
+    CHECK(world.run(1, world[1].leave()));
 }
 
 TEST_CASE("a state above the limit is reported on both sides") {

@@ -50,7 +50,8 @@ struct shared_state_options {
     duration sync_period = std::chrono::seconds{30};
     /// The largest state that this node sends or receives.
     std::size_t max_state_bytes = std::size_t{256} << 20U;
-    /// Memory for unsent updates, each of which counts with its key and 128 bytes; at least 64 KiB.
+    /// Memory for unsent updates, each of which counts with its key and 128 bytes; at least 64 KiB. As much again
+    /// holds sent updates until other replicas have confirmed them.
     std::size_t max_queue_bytes = std::size_t{16} << 20U;
 };
 

@@ -64,8 +64,8 @@ consteval bool ends_with_set_up() {
 /// finish before they are destroyed. Maps, topics and owners may outlive this object. Do not destroy it on the node's
 /// own thread.
 ///
-/// Threads do not survive `fork` or `daemon`, so create the node afterwards. In a child process, `start` fails with
-/// `net_error::forked`, other calls into the node throw it as a `std::system_error`, and the destructor does nothing.
+/// Threads do not survive `fork` or `daemon`, so create the node afterwards. In a child process, calls into the node
+/// fail with `net_error::forked`, or throw it as a `std::system_error` if they return no `result`.
 ///
 /// @par Thread safety
 /// All functions may be called on any thread. If several threads call `poll`, message handlers run concurrently, while
@@ -108,7 +108,6 @@ public:
     /// @par Errors
     /// those of `node_base::start`; `net_error::forked`
     [[nodiscard]] result<void> start() {
-        if (runner_->is_forked()) return fail(net_error::forked);
         return call([this](Node& n) {
             runner_->start_collecting();
             return n.start();
@@ -237,6 +236,10 @@ public:
     }
     [[nodiscard]] result<void> erase(std::string_view key) {
         return call([&](Node& n) { return n.erase(key); });
+    }
+    template <typename Strategy>
+    [[nodiscard]] result<void> set_discovery(Strategy strategy, std::optional<local_link_maker> link = std::nullopt) {
+        return call([&](Node& n) { return n.set_discovery(std::move(strategy), std::move(link)); });
     }
     template <typename Change>
     [[nodiscard]] result<void> edit(Change change) {

@@ -41,7 +41,8 @@ class state_replica;
 ///
 /// The object's functions run on the node's executor. An exception from them is logged as a notice, except in
 /// `publish`. They are never called once this handle is destroyed or the node has stopped. `node_base::ready` is false
-/// until this replica is `ready`, and `flush` and `leave` deliver its updates.
+/// until this replica is `ready`. `flush` and `leave` wait until three other live replicas, or all, have merged its
+/// updates. Flush before you destroy the handle, which drops whatever cannot be broadcast at once.
 ///
 /// @par Thread safety
 /// `async_ready` may be called from any thread. Call everything else on the node's executor.

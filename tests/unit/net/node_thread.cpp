@@ -9,9 +9,12 @@
 #include <doctest/doctest.h>
 
 #include <poll.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <future>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -212,4 +215,21 @@ TEST_CASE("poll delivers the latest members of a watch, until it ends") {
     watch.reset();
     s.a.poll(100ms);
     CHECK(sizes.size() == 2);
+}
+
+TEST_CASE("in a forked child, calls fail instead of waiting for the missing thread") {
+    std::optional node_before = peerkit::net::or_throw(node_thread::create(quick("a")));
+    pid_t const child = ::fork();
+    if (child == 0) {
+        ::alarm(20);
+        auto const forked = peerkit::net::net_error::forked;
+        bool const has_failed =
+            node_before->start().error() == forked && node_before->wait_joined(1s).error() == forked;
+        node_before.reset();
+        ::_exit(has_failed ? 0 : 1);
+    }
+    int status = -1;
+    CHECK(::waitpid(child, &status, 0) == child);
+    CHECK(status == 0);
+    CHECK(node_before->start());
 }

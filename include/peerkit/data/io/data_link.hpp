@@ -60,6 +60,8 @@ public:
     [[nodiscard]] bool is_open(std::string_view other_topic) const { return node_->has_handler(other_topic); }
     /// Called after each input and once on closing, so that a persistent map can write its changes.
     std::function<void(bool is_closed)> after_input;
+    /// Lets calls through while the node leaves, for a class that delivers its backlog with them.
+    bool serves_while_leaving = false;
     /// Returns a lock under which any thread may call the machine's `const` functions. Handlers run without it.
     [[nodiscard]] reader_lock& allow_readers() { return readers_ ? *readers_ : readers_.emplace(); }
 
@@ -70,7 +72,8 @@ public:
     template <typename Call>
     std::invoke_result_t<Call> change(Call&& call) {
         if (!node_) return fail(net_error::stopped);
-        if (auto const ready = node_->check_accepting(); !ready) return fail(ready.error());
+        if (auto const ready = serves_while_leaving ? node_->check_running() : node_->check_accepting(); !ready)
+            return fail(ready.error());
         auto outcome = exclusively(std::forward<Call>(call));
         flush_outputs();
         return outcome;

@@ -9,6 +9,7 @@
 #include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -40,6 +41,9 @@ inline constexpr std::size_t max_update_size = limits::payload - 3;
 
 /// A bounded FIFO queue in which an update replaces the waiting one with the same key, in its place. Updates are packed
 /// into a batch only when that is about to be sent, and cannot be replaced afterwards.
+///
+/// Batches are numbered from 0. Those that were sent are retained until `release`, in as much memory again, so that they
+/// can be sent directly to a replica that has to confirm them.
 class update_queue {
 public:
     explicit update_queue(std::size_t max_bytes) noexcept : max_bytes_{max_bytes} {}
@@ -47,7 +51,7 @@ public:
     update_queue& operator=(update_queue const&) = delete;
     ~update_queue() = default;
 
-    [[nodiscard]] bool empty() const noexcept { return updates_.empty() && batches_.empty(); }
+    [[nodiscard]] bool has_unsent() const noexcept { return !updates_.empty() || sent_ != packed(); }
     /// Returns `data_error::value_too_large` or `queue_full` if `push` must not be called.
     [[nodiscard]] result<void> check_room(std::string_view key, std::size_t size) const {
         if (size > max_update_size) return fail(data_error::value_too_large, max_update_size);
@@ -68,22 +72,36 @@ public:
         bytes_ += cost_of(key, value.size());
     }
 
-    /// Returns the oldest batch, which stays valid until `pop_batch`. The queue must not be empty.
-    [[nodiscard]] std::string const& front_batch() {
-        if (batches_.empty()) pack();
-        return batches_.front();
+    /// Returns the oldest unsent batch, which must exist.
+    [[nodiscard]] std::string const& next_unsent() {
+        if (sent_ == packed()) pack();
+        return batch(sent_);
     }
-    void pop_batch() noexcept {
-        bytes_ -= batches_.front().size();
-        batches_.pop_front();
-        ++popped_;
+    void mark_sent() noexcept {
+        std::size_t const size = batch(sent_++).size();
+        bytes_ -= size;
+        retained_bytes_ += size;
+        while (retained_bytes_ > max_bytes_) release(first_ + 1);
     }
-    /// Returns the number of calls to `pop_batch` so far.
-    [[nodiscard]] std::uint64_t popped() const noexcept { return popped_; }
-    /// Packs all updates, and returns what `popped` will be once they are gone.
-    [[nodiscard]] std::uint64_t pack_all() {
+    /// Drops the batches before `end` that were sent.
+    void release(std::uint64_t end) noexcept {
+        for (; first_ < std::min(end, sent_); ++first_) {
+            retained_bytes_ -= batches_.front().size();
+            batches_.pop_front();
+        }
+    }
+    void pack_all() {
         while (!updates_.empty()) pack();
-        return popped_ + batches_.size();
+    }
+
+    /// The numbers of the oldest batch that is still here, of the oldest unsent one, and of the next to be packed.
+    /// @{
+    [[nodiscard]] std::uint64_t first() const noexcept { return first_; }
+    [[nodiscard]] std::uint64_t sent() const noexcept { return sent_; }
+    [[nodiscard]] std::uint64_t packed() const noexcept { return first_ + batches_.size(); }
+    /// @}
+    [[nodiscard]] std::string const& batch(std::uint64_t number) const noexcept {
+        return batches_[static_cast<std::size_t>(number - first_)];
     }
 
 private:
@@ -95,23 +113,24 @@ private:
         return key.size() + size + 128;
     }
     void pack() {
-        std::string batch(1, static_cast<char>(update_batch_format));
+        std::string encoded(1, static_cast<char>(update_batch_format));
         for (; !updates_.empty(); updates_.pop_front()) {
             update const& next = updates_.front();
-            if (batch.size() + 2 + next.value.size() > limits::payload) break;
+            if (encoded.size() + 2 + next.value.size() > limits::payload) break;
             std::array<std::byte, 2> size{};
             store_big(size.data(), static_cast<std::uint16_t>(next.value.size()));
-            batch.append(as_text(size)).append(next.value);
+            encoded.append(as_text(size)).append(next.value);
             by_key_.erase(next.key);
             bytes_ -= cost_of(next.key, next.value.size());
         }
-        bytes_ += batch.size();
-        batches_.push_back(std::move(batch));
+        bytes_ += encoded.size();
+        batches_.push_back(std::move(encoded));
     }
 
     std::size_t max_bytes_;
-    std::size_t bytes_ = 0;
-    std::uint64_t popped_ = 0;
+    std::size_t bytes_ = 0; ///< of what is unsent
+    std::size_t retained_bytes_ = 0;
+    std::uint64_t first_ = 0, sent_ = 0;
     std::deque<std::string> batches_; ///< older than `updates_`
     std::deque<update> updates_;
     std::unordered_map<std::string_view, update*> by_key_;

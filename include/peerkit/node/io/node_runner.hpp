@@ -46,6 +46,13 @@ asio::awaitable<void> store_result(asio::awaitable<T> work, std::optional<T>* va
     value->emplace(co_await std::move(work));
 }
 
+template <typename T>
+concept Fallible = std::derived_from<T, result<typename T::value_type>>;
+template <typename Returned>
+struct outcome_of_call : std::type_identity<Returned> {};
+template <typename T>
+struct outcome_of_call<asio::awaitable<T>> : std::type_identity<T> {};
+
 /// An active object: owns a node and its event loop thread, and runs blocking calls from other threads there. Maps,
 /// topics and owners share ownership of it, because their timers need the event loop until they are destroyed. Thread
 /// safe, except where noted.
@@ -68,11 +75,16 @@ public:
     /// Runs `function()` on the node's thread and returns its result, awaiting it if it is an `asio::awaitable`. After
     /// `shut_down`, a plain function runs on the caller's thread instead, and an asynchronous one fails.
     ///
-    /// In a forked child it throws, except that a function without a result is skipped, so that destructors return.
+    /// In a forked child it returns `net_error::forked` if it can, and otherwise throws that. A function that returns
+    /// nothing is skipped, so that destructors return.
     template <typename Function>
     auto call(Function const& function) {
         using returned = std::decay_t<decltype(function())>;
-        if constexpr (!std::is_void_v<returned>) throw_if_forked();
+        if constexpr (Fallible<typename outcome_of_call<returned>::type>) {
+            if (is_forked()) return typename outcome_of_call<returned>::type{fail(net_error::forked)};
+        } else if constexpr (!std::is_void_v<returned>) {
+            throw_if_forked();
+        }
         if constexpr (std::is_void_v<returned>) {
             if (!is_forked()) run([&] { function(); });
         } else if constexpr (std::same_as<returned, asio::awaitable<void>>) {
@@ -83,9 +95,7 @@ public:
             using value_type = typename returned::value_type;
             std::optional<value_type> value;
             await([&] { return store_result(function(), &value); });
-            if constexpr (requires {
-                              requires std::derived_from<value_type, result<typename value_type::value_type>>;
-                          }) {
+            if constexpr (Fallible<value_type>) {
                 if (!value) return value_type{fail(net_error::stopped)};
             }
             return std::move(value).value(); // NOLINT(bugprone-unchecked-optional-access): throws after `shut_down`

@@ -91,8 +91,9 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::await_settled(std::shared_ptr<n
         bool const is_quiet = self->now() - self->last_member_change_ >= 2 * period &&
                               self->logic().engine().count(membership::member_state::suspect) == 0;
         if (knows_members && is_quiet) co_return caller->finish({});
+        bool const has_joined = knows_members || self->logic().alive_count() > 1;
         if (self->now() >= deadline)
-            co_return caller->finish({fail(knows_members ? net_error::not_settled : net_error::not_joined)});
+            co_return caller->finish({fail(has_joined ? net_error::not_settled : net_error::not_joined)});
         co_await detail::pause_till(self->executor(), self->stopping(), std::min(deadline, self->now() + period / 10));
     }
 }

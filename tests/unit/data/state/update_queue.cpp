@@ -30,13 +30,17 @@ TEST_CASE("batches hold the latest update of each key in order, and an emptied q
             (key.empty() || replaced == model.end() ? model.emplace_back() : *replaced) = {key, value};
         }
         std::size_t next = 0;
-        for (; !queue.empty(); queue.pop_batch()) {
-            CHECK(queue.front_batch().size() <= limits::payload);
-            auto const updates = parse_update_batch(as_bytes(queue.front_batch()));
+        for (; queue.has_unsent(); queue.mark_sent()) {
+            CHECK(queue.next_unsent().size() <= limits::payload);
+            auto const updates = parse_update_batch(as_bytes(queue.next_unsent()));
             REQUIRE(updates);
             for (byte_view const update : *updates) CHECK((as_text(update) == model.at(next++).second));
         }
         CHECK(next == model.size());
+        std::size_t retained = 0;
+        for (std::uint64_t number = queue.first(); number < queue.sent(); ++number)
+            retained += queue.batch(number).size();
+        CHECK(retained <= capacity);
         CHECK(queue.check_room(std::string(capacity - 128, 'k'), 0));
         CHECK_FALSE(queue.check_room(std::string(capacity - 128, 'k'), 1));
     }

@@ -19,6 +19,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,8 +34,8 @@ namespace net::detail {
 /// A replica announces itself with a session entry, whose key is also its topic. The entry is only a hint for choosing
 /// partners: it may arrive late, so a replica concludes that it is the first only after asking every member.
 ///
-/// Broadcasts are rate limited and end when the node leaves. What `flush` or `leave` cannot broadcast at once is
-/// therefore handed to another replica in requests, and that one broadcasts it.
+/// That a member has a broadcast does not show that a replica has merged it. So `flush` and `leave` wait until three
+/// replicas, or all, have *confirmed* this one's batches: by acknowledging them as requests, or in an exchange.
 ///
 /// Its coroutines own it, and end soon after `close`. Each checks `is_closed` after every wait.
 class state_replica : public std::enable_shared_from_this<state_replica> {
@@ -71,6 +72,8 @@ private:
     /// The exchanges that other replicas may run with this one at a time. Each holds a copy of the state.
     static constexpr int responders = 2;
 
+    static constexpr std::size_t quorum = 3;
+
     PEERKIT_DECL void start();
     PEERKIT_DECL void on_event(gossip::event const& event);
     PEERKIT_DECL void on_message(gossip::incoming const& message);
@@ -86,9 +89,17 @@ private:
 
     // Updates.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> send_updates(pointer self);
-    [[nodiscard]] PEERKIT_DECL asio::awaitable<bool> hand_off_batch(node_id replica);
     PEERKIT_DECL void broadcast_batches();
+
+    // Flushing.
     [[nodiscard]] PEERKIT_DECL backlog_count backlog(bool is_leaving);
+    [[nodiscard]] PEERKIT_DECL std::size_t count_undelivered(std::uint64_t end, bool is_leaving) const;
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> deliver_awaited(pointer self);
+    [[nodiscard]] PEERKIT_DECL asio::awaitable<bool> deliver_to(node_id replica);
+    /// The live replicas that have to confirm, starting with those that are furthest ahead.
+    [[nodiscard]] PEERKIT_DECL std::vector<node_id> quorum_members() const;
+    [[nodiscard]] PEERKIT_DECL std::uint64_t confirmed_by(node_id const& replica) const;
+    PEERKIT_DECL void confirm(node_id const& replica, std::optional<std::uint64_t> session, std::uint64_t end);
 
     // Anti-entropy.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> run_rounds(pointer self);
@@ -115,10 +126,11 @@ private:
     bool is_started_ = false, is_ready_ = false;
 
     data::detail::update_queue queue_;
-    std::uint64_t hand_off_until_ = 0; ///< the batches up to this `update_queue::popped` are awaited by a flush
-    bool is_handing_off_ = false;
-    /// Batches are dropped while this node is alone. An exchange that starts afterwards delivers their updates.
-    std::uint64_t dropped_ = 0, dropped_but_shared_ = 0;
+    std::map<node_id, std::uint64_t> confirmed_; ///< each replica has the batches before this number
+    std::uint64_t awaited_ = 0;                  ///< a flush needs the batches before this number
+    std::weak_ptr<void> flushes_;                ///< alive while a flush waits
+    bool is_broadcasting_ = false, is_delivering_ = false;
+    time_point joined_at_ = time_point::min();
 
     time_point next_round_ = never;
     std::optional<node_id> next_partner_;

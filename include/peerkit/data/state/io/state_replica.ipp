@@ -8,6 +8,8 @@
 #include <peerkit/data/state/io/state_replica.hpp>
 
 #include <algorithm>
+#include <functional>
+#include <tuple>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -25,6 +27,7 @@ PEERKIT_DECL result<void> state_replica::open() {
     auto listener = streams_.listen("state");
     if (!listener) return fail(listener.error());
     listener_ = std::move(*listener);
+    link_->serves_while_leaving = true;
     if (auto const announced = node_->put_for_session(topic_, "syncing"); !announced) return announced;
     events_ = node_->add_event_handler([this](gossip::event const& event) { on_event(event); });
     backlog_ = node_->add_backlog([this](bool is_leaving) { return backlog(is_leaving); });
@@ -36,6 +39,7 @@ PEERKIT_DECL result<void> state_replica::open() {
 PEERKIT_DECL void state_replica::close() {
     if (is_closed()) return;
     auto const keep_alive = shared_from_this();
+    if (node_ && node_->running()) broadcast_batches();
     for (signal const& waiting : {stop_, ready_or_closed_, wakes_sender_, wakes_rounds_}) wake(waiting);
     events_.reset();
     backlog_.reset();
@@ -55,6 +59,9 @@ PEERKIT_DECL void state_replica::start() {
 PEERKIT_DECL void state_replica::on_event(gossip::event const& event) {
     using enum gossip::event_kind;
     if (!is_started_) return start();
+    bool const has_closed = event.kind == entry_erased && event.key.view() == topic_; // or restarted
+    if (has_closed || event.kind == member_dead || event.kind == member_left) confirmed_.erase(event.subject);
+    if (event.kind == joined) joined_at_ = link_->now();
     if (event.kind == joined || event.kind == cluster_merged) return expedite(std::nullopt);
     if (event.kind != broadcasts_lost && event.kind != member_up) return;
     // A member that comes up ready has been cut off. A new one is not ready yet, and fetches the state by itself.
@@ -65,17 +72,12 @@ PEERKIT_DECL void state_replica::on_event(gossip::event const& event) {
 /// A request without a payload asks whether this node has a replica. Any other message is a batch.
 PEERKIT_DECL void state_replica::on_message(gossip::incoming const& message) {
     auto const keep_alive = shared_from_this();
-    bool const is_request = message.what.kind == gossip::delivery_kind::request;
     auto const updates = data::detail::parse_update_batch(message.payload);
     for (std::size_t i = 0; updates && i < updates->size(); ++i) {
-        byte_view const update = (*updates)[i];
-        bool const is_merged = contain([&] { state_.merge(update); }).has_value();
+        static_cast<void>(contain([&] { state_.merge((*updates)[i]); })); // a retry would be rejected too
         if (is_closed()) return;
-        // Without room, anti-entropy spreads it.
-        if (is_request && is_merged && queue_.check_room({}, update.size())) queue_.push({}, update);
     }
-    if (!is_request) return;
-    wake(wakes_sender_);
+    if (message.what.kind != gossip::delivery_kind::request) return;
     if (updates || message.payload.empty())
         static_cast<void>(node_->respond(message.what.request, byte_view{})); // fails if the sender has given up
     else
@@ -140,64 +142,121 @@ PEERKIT_DECL result<void> state_replica::publish(std::string_view key, byte_view
 
 PEERKIT_DECL asio::awaitable<void> state_replica::send_updates(pointer self) {
     while (!self->is_closed()) {
-        if (self->queue_.empty()) {
-            co_await self->pause(self->wakes_sender_, never);
-            continue;
-        }
-        bool const is_awaited = self->queue_.popped() < self->hand_off_until_;
-        if (auto const replica = is_awaited ? self->random_replica(false) : std::nullopt) {
-            bool const is_delivered = co_await self->hand_off_batch(*replica);
-            if (is_delivered) continue;
-        } else {
+        if (self->queue_.has_unsent()) {
             self->broadcast_batches();
+            co_await pause_for(self->link_->executor(), self->stop_, linger);
+        } else {
+            co_await self->pause(self->wakes_sender_, never);
         }
-        co_await pause_for(self->link_->executor(), self->stop_, linger);
     }
-}
-
-PEERKIT_DECL asio::awaitable<bool> state_replica::hand_off_batch(node_id replica) {
-    byte_view const batch = as_bytes(queue_.front_batch());
-    outgoing_request request{.to = replica,
-                             .topic = topic_,
-                             .payload = {batch.begin(), batch.end()},
-                             .timeout = std::chrono::seconds{1},
-                             .waits = true,
-                             .while_leaving = true};
-    is_handing_off_ = true;
-    auto const response = co_await node_->request(std::move(request));
-    is_handing_off_ = false;
-    if (!response) co_return false;
-    queue_.pop_batch();
-    link_->postpone_leave();
-    co_return true;
 }
 
 PEERKIT_DECL void state_replica::broadcast_batches() {
-    // A broadcast carries out the node's pending actions, whose handlers may close this replica.
-    while (!is_closed() && !is_handing_off_ && !queue_.empty() && node_->knows_members()) {
-        if (node_->alive_count() == 1) {
-            static_cast<void>(queue_.front_batch());
-            ++dropped_;
-        } else if (!node_->broadcast(topic_, queue_.front_batch())) {
-            return;
-        }
-        queue_.pop_batch();
+    // A broadcast carries out the node's pending actions, whose handlers may close this replica or flush.
+    if (std::exchange(is_broadcasting_, true)) return;
+    at_exit const done{[this] { is_broadcasting_ = false; }};
+    while (!is_closed() && queue_.has_unsent() && node_->knows_members()) {
+        std::string const& batch = queue_.next_unsent();
+        // Whoever a lone node meets later gets its updates by anti-entropy.
+        if (node_->alive_count() > 1 && !node_->broadcast(topic_, batch)) return;
+        queue_.mark_sent();
     }
 }
 
-/// The flush that calls this then waits for the broadcasts itself.
+// ---- Flushing -------------------------------------------------------------------------------------------------------
+
 PEERKIT_DECL backlog_count state_replica::backlog(bool is_leaving) {
-    auto const keep_alive = shared_from_this();
+    auto const self = shared_from_this();
     broadcast_batches();
-    hand_off_until_ = queue_.pack_all();
-    return [weak = weak_from_this(), end = hand_off_until_, is_leaving]() -> std::size_t {
-        auto const self = weak.lock();
-        if (!self || self->is_closed()) return 0;
-        node_base const& node = *self->node_;
-        if (is_leaving && node.alive_count() == 1 && node.count(membership::member_state::dead) == 0) return 0;
-        std::uint64_t const unsent = end - std::min(end, self->queue_.popped());
-        return static_cast<std::size_t>(unsent + self->dropped_ - self->dropped_but_shared_);
+    queue_.pack_all();
+    awaited_ = queue_.packed();
+    std::shared_ptr<void> waiting = flushes_.lock();
+    if (!waiting) flushes_ = waiting = std::make_shared<bool>();
+    if (!is_closed() && !std::exchange(is_delivering_, true)) node_->spawn(deliver_awaited(self));
+    return [weak = weak_from_this(), waiting, end = awaited_, is_leaving] {
+        auto const replica = weak.lock();
+        return replica && !replica->is_closed() ? replica->count_undelivered(end, is_leaving) : 0;
     };
+}
+
+PEERKIT_DECL std::size_t state_replica::count_undelivered(std::uint64_t end, bool is_leaving) const {
+    if (end == 0) return 0;
+    std::vector<node_id> const replicas = quorum_members();
+    if (replicas.empty() && is_leaving) {
+        // The last replica has nobody to deliver to. But dead ones may only be cut off, and a join is followed by news.
+        auto const is_dead = [](gossip::member_view const& m) { return m.state() == membership::member_state::dead; };
+        bool const may_exist = link_->now() < joined_at_ + 2 * min_gap ||
+                               !node_->ids({.departed = true, .entry = topic_, .where = is_dead}).empty();
+        if (!may_exist) return 0;
+    }
+    // A leaving node cannot broadcast, so the replicas outside the quorum get the rest by anti-entropy.
+    std::uint64_t delivered = replicas.empty() ? 0 : is_leaving ? end : std::min(end, queue_.sent());
+    for (node_id const& replica : replicas) delivered = std::min(delivered, confirmed_by(replica));
+    return static_cast<std::size_t>(end - delivered);
+}
+
+PEERKIT_DECL asio::awaitable<void> state_replica::deliver_awaited(pointer self) {
+    while (!self->is_closed() && !self->flushes_.expired()) {
+        bool has_progressed = false;
+        for (node_id const& replica : self->quorum_members()) {
+            if (self->is_closed() || self->confirmed_by(replica) >= self->awaited_) continue;
+            bool const is_delivered = co_await self->deliver_to(replica);
+            has_progressed = has_progressed || is_delivered;
+        }
+        if (has_progressed)
+            self->link_->postpone_leave();
+        else
+            co_await pause_for(self->link_->executor(), self->stop_, linger);
+    }
+    self->is_delivering_ = false;
+}
+
+PEERKIT_DECL asio::awaitable<bool> state_replica::deliver_to(node_id replica) {
+    constexpr std::uint64_t few = 16;
+    std::uint64_t const next = confirmed_by(replica);
+    if (next < queue_.first() || awaited_ - next > few + state_size_ / limits::payload) {
+        auto const exchanged = co_await exchange_with(replica);
+        co_return exchanged.has_value();
+    }
+    auto const session = node_->run_of(replica);
+    byte_view const batch = as_bytes(queue_.batch(next));
+    outgoing_request request{.to = replica,
+                             .topic = topic_,
+                             .payload = {batch.begin(), batch.end()},
+                             .timeout = std::chrono::seconds{2},
+                             .waits = true,
+                             .while_leaving = true};
+    auto const response = co_await node_->request(std::move(request));
+    if (response && confirmed_by(replica) >= next) confirm(replica, session, next + 1);
+    co_return response.has_value();
+}
+
+PEERKIT_DECL std::vector<node_id> state_replica::quorum_members() const {
+    std::vector<std::tuple<bool, std::uint64_t, node_id>> ranked;
+    static_cast<void>(node_->ids({.others = true, .entry = topic_, .where = [&](gossip::member_view const& m) {
+                                      ranked.emplace_back(m.state() == membership::member_state::alive,
+                                                          confirmed_by(m.id()), m.id());
+                                      return false;
+                                  }}));
+    std::ranges::sort(ranked, std::greater{});
+    std::vector<node_id> members;
+    for (std::size_t i = 0; i < std::min(quorum, ranked.size()); ++i) members.push_back(std::get<node_id>(ranked[i]));
+    return members;
+}
+
+PEERKIT_DECL std::uint64_t state_replica::confirmed_by(node_id const& replica) const {
+    auto const found = confirmed_.find(replica);
+    return found == confirmed_.end() ? 0 : found->second;
+}
+
+/// @param session the replica's when the delivery began
+PEERKIT_DECL void state_replica::confirm(node_id const& replica, std::optional<std::uint64_t> session,
+                                         std::uint64_t end) {
+    if (is_closed() || end <= confirmed_by(replica) || node_->run_of(replica) != session) return;
+    confirmed_[replica] = end;
+    std::vector<node_id> const replicas = quorum_members();
+    for (node_id const& member : replicas) end = std::min(end, confirmed_by(member));
+    queue_.release(end);
 }
 
 // ---- Anti-entropy ---------------------------------------------------------------------------------------------------
@@ -233,9 +292,6 @@ PEERKIT_DECL asio::awaitable<void> state_replica::run_rounds(pointer self) {
         if (partner) {
             auto const outcome = co_await self->exchange_with(*partner);
             has_failed = !outcome && !self->is_too_large_;
-        } else if (self->node_->alive_count() > 1 && self->dropped_ != self->dropped_but_shared_) {
-            bool const is_synced = co_await self->sync_initially();
-            has_failed = !is_synced;
         }
         gap = has_failed ? std::min<duration>(2 * min_gap, self->options_.sync_period) : self->options_.sync_period;
     }
@@ -245,8 +301,12 @@ PEERKIT_DECL asio::awaitable<void> state_replica::serve_rounds(pointer self) {
     while (!self->is_closed()) {
         auto incoming = co_await self->listener_->accept(); // NOLINT(bugprone-unchecked-optional-access): set by `open`
         if (!incoming || self->is_closed()) co_return;
+        node_id const partner = incoming->peer();
+        auto const session = self->node_->run_of(partner);
+        std::uint64_t const included = self->queue_.packed();
         state_exchange exchange{std::move(*incoming), self->as_participant()};
         auto const outcome = co_await exchange.respond();
+        if (outcome) self->confirm(partner, session, included);
         self->note_outcome(outcome ? std::nullopt : std::optional{outcome.error()});
     }
 }
@@ -262,7 +322,6 @@ PEERKIT_DECL asio::awaitable<bool> state_replica::sync_initially() {
         auto const was_ready = co_await exchange_with(*known);
         co_return was_ready.value_or(false);
     }
-    std::uint64_t const dropped = dropped_;
     gossip::member_query const everyone{.others = true};
     auto const answers = co_await node_->request_all(everyone, topic_, byte_view{}, std::chrono::seconds{2});
     if (!answers) co_return false;
@@ -276,7 +335,6 @@ PEERKIT_DECL asio::awaitable<bool> state_replica::sync_initially() {
         if (was_ready.value_or(false)) co_return true;
         is_complete = is_complete && was_ready;
     }
-    if (is_complete) dropped_but_shared_ = dropped; // or nobody wants them
     co_return is_complete;
 }
 
@@ -285,10 +343,11 @@ PEERKIT_DECL asio::awaitable<result<bool>> state_replica::exchange_with(node_id 
     auto connection = co_await streams_.connect(partner, "state");
     if (!connection) co_return fail(connection.error());
     if (is_closed()) co_return fail(net_error::stopped);
-    std::uint64_t const dropped = dropped_;
+    auto const session = node_->run_of(partner);
+    std::uint64_t const included = queue_.packed();
     state_exchange exchange{std::move(*connection), as_participant()};
     auto const was_ready = co_await exchange.initiate();
-    if (was_ready) dropped_but_shared_ = dropped;
+    if (was_ready) confirm(partner, session, included);
     note_outcome(was_ready ? std::nullopt : std::optional{was_ready.error()});
     co_return was_ready;
 }
