@@ -110,7 +110,7 @@ enum class input_kind : std::uint8_t {
 }
 
 /// The kind with the highest number.
-inline constexpr input_kind last_input_kind = input_kind::bulk_request;
+inline constexpr input_kind last_input_kind = input_kind::put_for_session;
 
 /// What a policy returned while the node handled an input. Recordings have these answers in the order of the calls,
 /// each followed by the data that the comment names.

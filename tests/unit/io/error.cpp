@@ -16,7 +16,7 @@ using peerkit::net::net_error;
 
 TEST_CASE("every net error has a sentence of its own") {
     std::set<std::string_view> sentences;
-    constexpr auto last = static_cast<std::uint16_t>(net_error::handler_lagged);
+    constexpr auto last = static_cast<std::uint16_t>(net_error::forked);
     for (std::uint16_t value = 1; value <= last; ++value) {
         error const e{static_cast<net_error>(value)};
         CHECK(e.domain() == "net");

@@ -119,6 +119,10 @@ TEST_CASE("on_moved reports a key's new owners after a member dies") {
         came = moved.came("key", 2);
         went = moved.went("key", 2);
     });
+    REQUIRE(eventually(c.loop, [&] { return calls != 0; }));
+    calls = 0;
+    CHECK(came == std::vector{owners[0], owners[1]});
+    CHECK(went.empty());
     c.with(owners[0]).stop();
     REQUIRE(eventually(c.loop, [&] { return calls != 0; }));
     CHECK(came == std::vector{owners[2]});
@@ -136,6 +140,8 @@ TEST_CASE("a suspected member ranks last, but its keys do not move") {
         if (e.kind == event_kind::member_suspected) then = c.owners[3]->of("key", 3);
     });
     c.owners[3]->on_moved([&](auto const&) { ++moved; });
+    REQUIRE(eventually(c.loop, [&] { return moved != 0; })); // the first owners
+    moved = 0;
     c.with(owners[0]).stop();
     REQUIRE(eventually(c.loop, [&] { return !then.empty(); }));
     CHECK(then == std::vector{owners[1], owners[2], owners[0]});
@@ -244,6 +250,8 @@ TEST_CASE("a member that restarts before it is declared dead gets its keys again
     key_owners owners{a};
     std::vector<node_id> came;
     owners.on_moved([&](peerkit::net::moved_keys const& moved) { came = moved.came("key", 2); });
+    REQUIRE(eventually(loop, [&] { return came.size() == 2; }));
+    came.clear();
     b.stop();
     b = start_b();
     REQUIRE(eventually(loop, [&] { return !came.empty(); }));
@@ -277,6 +285,8 @@ TEST_CASE("a member that leaves and rejoins while this node is busy gets its key
     key_owners owners{a};
     bool has_come = false;
     owners.on_moved([&](auto const& moved) { has_come |= std::ranges::count(moved.came("key", 3), b.id()) != 0; });
+    REQUIRE(run_both_until([&] { return has_come; })); // as one of the first owners
+    has_come = false;
 
     b.leave(asio::detached);
     REQUIRE(eventually(loop, [&] { return !b.running(); }));

@@ -27,6 +27,8 @@ TEST_CASE("poll reports all moves of keys since the last poll as one") {
     thread_owners owners{s.a};
     std::vector<moved_keys> told;
     owners.on_moved([&](moved_keys const& moved) { told.push_back(moved); });
+    REQUIRE(polled_until({&s.a}, [&] { return !told.empty(); })); // the first owners
+    told.clear();
     node_thread const c = s.start_next("c");
     REQUIRE(becomes_true([&] { return owners.of("key", 9).size() == 3; }));
     s.b.leave();

@@ -42,8 +42,8 @@ inline constexpr std::size_t max_update_size = limits::payload - 3;
 /// A bounded FIFO queue in which an update replaces the waiting one with the same key, in its place. Updates are packed
 /// into a batch only when that is about to be sent, and cannot be replaced afterwards.
 ///
-/// Batches are numbered from 0. Those that were sent are retained until `release`, in as much memory again, so that they
-/// can be sent directly to a replica that has to confirm them.
+/// Batches are numbered from 0. Those that were sent are retained until `release`, in as much memory again, so that
+/// they can be sent directly to a replica that has to confirm them.
 class update_queue {
 public:
     explicit update_queue(std::size_t max_bytes) noexcept : max_bytes_{max_bytes} {}

@@ -75,7 +75,10 @@ PEERKIT_DECL void address_book::move(member_table& table, std::vector<ip_prefix>
         if (!row.used || !row.several) continue;
         auto const was = rank_of(order_for_dialling(row.record().addresses(), before), row.address);
         dial_order const order = ordered(row);
-        if (rank_of(order, row.address) > was) row.proven = 0;
+        if (rank_of(order, row.address) > was) {
+            row.proven = 0;
+            row.answered = static_cast<std::uint8_t>(row.answered & ~(1U << row.address)); // that was another network
+        }
         choose(row);
     }
 }
@@ -99,9 +102,8 @@ PEERKIT_DECL void address_book::heard(member& row, announced_address const& from
 }
 
 PEERKIT_DECL void address_book::answered(member& row, ip_endpoint const& where) const noexcept {
+    if (auto const at = row.several ? row.record().index_of(where) : std::nullopt) use(row, *at);
     prove(row, where);
-    if (!row.several) return;
-    if (auto const at = row.record().index_of(where)) use(row, *at);
 }
 
 PEERKIT_DECL void address_book::prove(member& row, ip_endpoint const& where) const noexcept {

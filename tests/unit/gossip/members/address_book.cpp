@@ -149,6 +149,7 @@ TEST_CASE("a new record keeps the address in use if it is still announced, where
 
 TEST_CASE("when this host loses a subnet its members are reached elsewhere at once") {
     fixture f{{"192.168.1.7", "100.64.0.7"}, lan_and_overlay};
+    CHECK(f.book.wants_look(f.row()));
     f.book.answered(f.row(), port_9000("192.168.1.7"));
     f.book.move(f.table, {{at("100.64.0.5"), 10}});
     CHECK(f.in_use() == "100.64.0.7");
@@ -175,7 +176,7 @@ TEST_CASE("a member that is at none of its addresses is called at each in turn")
         f.book.rotate(f.row());
         CHECK(f.table.check_invariants() == 0);
     }
-    CHECK(called == texts{"192.168.1.7", "100.64.0.7", "10.0.0.7", "192.168.1.7", "100.64.0.7", "10.0.0.7"});
+    CHECK(called == texts{"100.64.0.7", "10.0.0.7", "192.168.1.7", "100.64.0.7", "10.0.0.7", "192.168.1.7"});
 }
 
 TEST_CASE("eight addresses are all tried, each once") {

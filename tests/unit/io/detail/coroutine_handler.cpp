@@ -230,13 +230,14 @@ TEST_CASE_FIXTURE(suspended_handlers, "a coroutine gets the latest value of each
 TEST_CASE_FIXTURE(suspended_handlers, "moves of keys are merged while their coroutine runs") {
     net::key_owners owners{a, {.name = "a,b,c"}};
     owners.on_moved(recorder([](net::moved_keys const& moved) { return std::to_string(moved.went("k", 3).size()); }));
+    until_busy(); // with the first owners
     REQUIRE(a.edit([](peerkit::description& self) { self.name = "other"; }));
-    until_busy();
+    run_ready(loop);
     for (node const* member : {&b, &c}) {
         REQUIRE(a.ban(member->id()));
         run_ready(loop);
     }
-    CHECK(release(2) == strings{"1", "2"});
+    CHECK(release(2) == strings{"0", "3"});
 }
 
 TEST_CASE_FIXTURE(suspended_handlers,
