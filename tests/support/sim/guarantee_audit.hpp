@@ -197,6 +197,10 @@ private:
         for (node_index subject = 0; subject < world_.size(); ++subject) {
             if (!world_.up(subject) && !gone_.contains(subject)) watch_failure(subject, observers);
         }
+        were_paused_.clear();
+        for (node_index const observer : observers) {
+            if (world_.paused(observer)) were_paused_.insert(observer);
+        }
         world_.after(poll_interval, [this] { poll(); });
     }
 
@@ -215,7 +219,9 @@ private:
         bool const is_settled =
             world_.elapsed() - std::max(calm_since_, last_listed_[subject]) > std::chrono::minutes{1};
         bool const is_listed = std::ranges::any_of(observers, [&](node_index i) { return world_.counts(i, subject); });
-        if (is_settled && world_.retired(subject) && (!is_listed || asleep.size() == 1)) gone_[subject] = asleep;
+        if (!is_settled || !world_.retired(subject) || (is_listed && asleep.size() != 1)) return;
+        asleep.insert(were_paused_.begin(), were_paused_.end()); // one that has just resumed has not read them yet
+        gone_[subject] = asleep;
     }
 
     [[nodiscard]] std::optional<view> view_of(node_index observer, node_index subject) const {
@@ -272,6 +278,7 @@ private:
     std::map<std::pair<node_index, run>, duration> listed_for_; ///< by observer and failed member
     std::map<node_index, duration> last_listed_;
     std::map<node_index, std::set<node_index>> gone_; ///< departed members, and the nodes that slept through that
+    std::set<node_index> were_paused_;                ///< at the previous poll
     std::uint64_t network_changes_ = 0;
     duration calm_since_{};
 

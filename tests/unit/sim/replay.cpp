@@ -193,7 +193,7 @@ TEST_CASE("every kind of input is recorded and replayed: streams, discovery, hos
         REQUIRE(id);
         asked = *id;
         CHECK(n.put("color", as_bytes("blue"), now));
-        CHECK(n.put("taste", as_bytes("sweet"), now));
+        CHECK(n.put_for_session("taste", as_bytes("sweet"), now));
         CHECK(n.erase("taste", now));
         n.contact({ip_address::v4(10, 9, 9, 9), 9000}, now, out);
         n.moved({{ip_address::v4(10, 0, 0, 1), 8}}, {ip_address::v4(10, 0, 0, 1)});
