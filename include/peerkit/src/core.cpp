@@ -1,6 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Compiles the sans-I/O parts of the registry server, the DNS server and metrics, and state directories.
-#include <peerkit/core/detail/metrics_writer.ipp>
+// Compiles the sans-I/O parts of the registry server and the DNS server, and state directories.
 #include <peerkit/core/detail/parameter_reader.ipp>
 #include <peerkit/registry_server/detail/admission.ipp>
 #include <peerkit/registry_server/detail/api_format.ipp>

@@ -7,6 +7,7 @@
 #include <peerkit/core/detail/explain.ipp>
 #include <peerkit/core/detail/file_access.ipp>
 #include <peerkit/core/detail/label_filter.ipp>
+#include <peerkit/core/detail/metrics_writer.ipp>
 #include <peerkit/discovery/detail/any_strategy.ipp>
 #include <peerkit/discovery/detail/candidate_filter.ipp>
 #include <peerkit/discovery/detail/dns_name.ipp>
