@@ -2,6 +2,7 @@
 // Scenarios: a cluster that is short of CPU does less, and returns to normal by itself.
 #include "support.hpp"
 
+#include <peerkit/sim/scenarios.hpp>
 #include <support/sim/cpu.hpp>
 
 #include <doctest/doctest.h>
@@ -38,6 +39,22 @@ TEST_CASE("a mass start on a small host ends, but only if timers may stretch") {
     world.spawn_many(150);
     CHECK(world.run_until([&] { return world.all_see_all(); }, 3min, 1s).has_value() == converges);
     if (converges) CHECK(world.run_until([&] { return highest_load_factor(world) == 1; }, 2min, 1s));
+}
+
+TEST_CASE("a small cluster that restarts with five times its idle CPU time converges") {
+    for (std::uint64_t seed = 1; seed <= (full() ? 100 : 7); ++seed) {
+        INFO("seed ", seed);
+        std::size_t const size = 25 + seed % 16;
+        cluster world{size, seed, {}, without_audit};
+        world.run_for(1min);
+        auto& cpu = peerkit::sim::cpu_of(world);
+        duration const before = cpu.time_used();
+        world.run_for(30s);
+        auto const millicores = static_cast<std::uint32_t>(5 * (cpu.time_used() - before) / 30ms + 1);
+        peerkit::sim::cold_start(world, 2s, percent(100));
+        cpu.set_host_limit(millicores);
+        CHECK(world.run_until([&] { return world.running() == size && world.all_see_all(); }, 3min, 1s));
+    }
 }
 
 TEST_CASE("one starved node stretches its own timers and nobody else's") {

@@ -45,6 +45,9 @@ class flight_recorder;
 
 namespace net {
 
+/// The type of `node_config::may_advertise`.
+using advertise_rule = std::function<bool(interface_address const&)>;
+
 /// The configuration of a node. The defaults suit a member on a local network. Set at least `key`, and `discovery`
 /// unless other nodes contact this one. It can be moved, not copied, because it has secret keys.
 ///
@@ -84,7 +87,7 @@ struct node_config {
     description self{};
     /// Returns whether the node may announce an address of this machine; empty: any. Has no effect if `self` has
     /// addresses or `listen` names one. If it allows none, `create` fails with `net_error::no_address`.
-    std::function<bool(interface_address const&)> may_advertise{};
+    advertise_rule may_advertise{};
     /// Announce other addresses when network interfaces change, unless `self` has addresses. Has no effect if `listen`
     /// names one address.
     bool follow_interfaces = true;

@@ -58,6 +58,8 @@ public:
         bool const is_saturated = start - tolerance(tuning) <= late_until_;
         if (!is_saturated) late_since_ = start;
         late_until_ = now;
+        if (is_saturated && now < saturated_join_limit_)
+            mass_join_until_ = mass_join_limit_ = std::max(mass_join_limit_, saturated_join_limit_);
         duration const absorbed = stretch(tolerance(tuning));
         if (is_saturated && now - late_since_ > absorbed / 2)
             hold_at(now - late_since_ > absorbed ? value_ * 2 : value_, now, tuning);
@@ -76,6 +78,7 @@ public:
         growth_ = static_cast<unsigned>(members - baseline_);
         duration const length = std::min(tuning.probe_period * (growth_ / newcomers_per_step), window);
         mass_join_limit_ = std::max(mass_join_limit_, now + length);
+        saturated_join_limit_ = now + window / 2;
         mass_join_until_ = std::max(mass_join_until_, std::min(now + 2 * hold(tuning), mass_join_limit_));
     }
 
@@ -145,7 +148,8 @@ private:
     time_point baseline_until_{};
     time_point mass_join_until_{}; ///< at most two holds after the last newcomer, unless members are slow
     time_point mass_join_limit_{};
-    std::array<sighting, 3> slow_{}; ///< the latest distinct members, newest first
+    time_point saturated_join_limit_{}; ///< a starved host takes this long to absorb even a small mass join
+    std::array<sighting, 3> slow_{};    ///< the latest distinct members, newest first
 };
 
 } // namespace gossip::detail

@@ -12,6 +12,7 @@
 #include <peerkit/io/detail/interface_monitor.hpp>
 #include <peerkit/io/detail/peer_routes.hpp>
 #include <peerkit/io/interfaces.hpp>
+#include <peerkit/net/node_config.hpp>
 #include <peerkit/node/io/node_context.hpp>
 #include <peerkit/node/io/node_logger.hpp>
 
@@ -24,8 +25,6 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
-
-using advertise_rule = std::function<bool(interface_address const&)>; ///< `node_config::may_advertise`
 
 [[nodiscard]] inline std::vector<interface_address> advertisable(std::vector<interface_address> interfaces,
                                                                  advertise_rule const& may_advertise) {
