@@ -55,8 +55,8 @@ public:
         });
         start_served();
         REQUIRE(caller.start());
-        run_until([&] { return caller.alive_count() == 3; });
-        run_ready(loop); // `on_moved` is called in the next turn
+        // The first call of `on_moved` waits until the caller has joined.
+        run_until([&] { return caller.alive_count() == 3 && history.runs_without_hand_over == 0; });
     }
 
     /// Ten times as many calls as may be under way, of all sizes and with all ends, to members, groups and owners.

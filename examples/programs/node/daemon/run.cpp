@@ -254,7 +254,8 @@ private:
             if (!is_same_strategy(settings_.discovery, fresh.discovery)) strategy = make_strategy(fresh);
             std::vector<std::string> undone = services_->reload(fresh, !strategy);
             // These fail only if the node has stopped.
-            (void)(strategy ? node_.set_discovery(std::move(*strategy), make_link(fresh)) : node_.look_for_peers());
+            if (strategy) (void)node_.set_discovery(std::move(*strategy), make_link(fresh));
+            (void)node_.look_for_peers();
             settings_.discovery = fresh.discovery;
             reporter_.set_level(fresh.level);
             if (api_) api_->set_token(fresh.api_token);
