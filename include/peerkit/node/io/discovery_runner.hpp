@@ -70,7 +70,7 @@ public:
     void search() {
         if (deregistered_) return;
         search_again_ = std::exchange(searching_, true);
-        if (!search_again_) context_.spawn(run(context_.share(*this)));
+        if (!search_again_) context_.spawn(run(context_.share(*this), hand_overs_));
     }
     [[nodiscard]] bool is_searching() const noexcept { return searching_; }
     [[nodiscard]] store::detail::discovery_scope scope() const { return scope_of(strategy_); }
@@ -87,7 +87,7 @@ public:
 private:
     using pointer = std::shared_ptr<discovery_runner>;
 
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> run(pointer self);
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> run(pointer self, std::uint64_t hand_overs);
     /// Abandons the current run, lets its strategy deregister, and runs the replacement.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> hand_over(pointer self);
     PEERKIT_DECL void adopt_replacement();

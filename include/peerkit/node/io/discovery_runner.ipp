@@ -148,7 +148,8 @@ PEERKIT_DECL std::shared_ptr<gate> discovery_runner::deregister() {
     return deregistered_;
 }
 
-PEERKIT_DECL asio::awaitable<void> discovery_runner::run(pointer self) {
+PEERKIT_DECL asio::awaitable<void> discovery_runner::run(pointer self, std::uint64_t hand_overs) {
+    if (hand_overs != self->hand_overs_) co_return;
     node_context& context = self->context_;
     ++context.counters()->discovery_runs;
     self->driver_->unwatch();
@@ -159,7 +160,6 @@ PEERKIT_DECL asio::awaitable<void> discovery_runner::run(pointer self) {
     self->strategy_.set_candidate_check(
         [&context](discovery::candidate const& found) { return context.logic().status_of(found); });
     self->log_.begin_run(context.now());
-    std::uint64_t const hand_overs = self->hand_overs_;
     discovery_end outcome = co_await self->driver_->run(self->strategy_, on_notice, on_partial);
     if (hand_overs != self->hand_overs_) co_return;
     self->searching_ = false;
