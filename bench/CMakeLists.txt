@@ -25,6 +25,8 @@ foreach(source IN LISTS sources)
     endif()
     list(APPEND programs bench_${name})
 endforeach()
+peerkit_add_program(bench_shared_state_node COMPONENTS data SOURCES compare/shared_state_node.cpp)
+list(APPEND programs bench_shared_state_node)
 if(TARGET bench_dns)
     target_compile_definitions(bench_dns PRIVATE
         PEERKIT_BENCH_DNSMASQ_CONF="${PROJECT_SOURCE_DIR}/tests/data/dns/dnsmasq.conf")

@@ -204,6 +204,7 @@ if [ "$mode" = full ]; then
     run failures compare --faults failures
     run flaky compare --faults flaky
     run rapid compare --faults rapid
+    run shared_state compare --faults shared_state
     run mass_start bench/compare/mass_start.py --node "$build/examples/peerkit-node" \
         --stress "$build/bench/bench_stress"
     run compile_cost bench/compile_cost.py --json "$results/compile_cost.json"

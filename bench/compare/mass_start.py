@@ -20,7 +20,7 @@ from network import Network
 
 TIMEOUT_S = 300
 ALIVE = re.compile(r'^peerkit_node_members\{.*state="alive".*\} (\d+)$', re.MULTILINE)
-DEATHS = re.compile(r'^peerkit_node_events_total\{.*kind="member_dead".*\} (\d+)$', re.MULTILINE)
+DEATHS = re.compile(r'^peerkit_node_events_total\{.*kind="dead".*\} (\d+)$', re.MULTILINE)
 
 
 class Result(NamedTuple):

@@ -4,7 +4,7 @@
 """Builds what can be built of bench/compare/ and prints figures side by side.
 
 usage: bench/compare/run.py --live BENCH_LIVE [--dispatch MEASUREMENTS] [--build DIR] [--quick] [--only-build]
-       bench/compare/run.py --live BENCH_LIVE --faults failures|flaky|rapid [--build DIR] [--quick]
+       bench/compare/run.py --live BENCH_LIVE --faults failures|flaky|rapid|shared_state [--build DIR] [--quick]
 
 BENCH_LIVE is peerkit's program. MEASUREMENTS is the output of bench_dispatch, with its time per message. Without Go or
 cargo, or without their modules, that side is left out and said so. Ratios are theirs divided by ours: above 1 peerkit is
@@ -30,6 +30,7 @@ import sys
 import failures
 import flaky
 import rapid
+import shared_state
 from samples import summarise
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -139,12 +140,12 @@ def main():
     options.add_argument("--live", required=True, type=pathlib.Path)
     options.add_argument("--dispatch", type=pathlib.Path)
     options.add_argument("--build", type=pathlib.Path, default=HERE.parent.parent / "build/compare")
-    options.add_argument("--faults", choices=("failures", "flaky", "rapid"))
+    options.add_argument("--faults", choices=("failures", "flaky", "rapid", "shared_state"))
     options.add_argument("--quick", action="store_true")
     options.add_argument("--only-build", action="store_true")
     chosen = options.parse_args()
     chosen.build.mkdir(parents=True, exist_ok=True)
-    crates = {"failures": ["foca"], "flaky": [], "rapid": [], None: ["foca", "chitchat"]}[chosen.faults]
+    crates = {"failures": ["foca"], None: ["foca", "chitchat"]}.get(chosen.faults, [])
     others = dict(programs(chosen.build.resolve(), crates))
     if chosen.only_build:
         return 0
@@ -154,6 +155,8 @@ def main():
             write_measurements(flaky.compare(libraries, flaky.QUICK if chosen.quick else flaky.FULL))
         elif chosen.faults == "rapid":
             write_measurements(rapid.compare(libraries, rapid.QUICK_S if chosen.quick else rapid.FULL_S))
+        elif chosen.faults == "shared_state":
+            write_measurements(shared_state.compare(libraries, shared_state.QUICK if chosen.quick else shared_state.FULL))
         else:
             write_measurements(failures.compare(libraries, FAILURE_PHASE_S[not chosen.quick]))
         return 0

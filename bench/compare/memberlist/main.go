@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The twin of bench_live with hashicorp/memberlist: the same scenarios, one line of JSON each.
 //
-// usage: compare-memberlist join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | micro
+// usage: compare-memberlist join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | state PORT SEED FILE | micro
 //
 // DefaultLANConfig with a key for AES-256, and nothing else changed but addresses and the log. All nodes share one process
 // and two cores, as those of bench_live do.
@@ -316,7 +316,7 @@ func main() {
 		require(len(os.Args) > i, "an argument is missing")
 		return must(strconv.Atoi(os.Args[i]))
 	}
-	require(len(os.Args) > 1, "usage: join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | micro")
+	require(len(os.Args) > 1, "usage: join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | state PORT SEED FILE | micro")
 	var figures any
 	switch os.Args[1] {
 	case "join":
@@ -327,6 +327,10 @@ func main() {
 			suspicionMult = number(5)
 		}
 		serve(number(3), number(4), suspicionMult)
+		return
+	case "state":
+		require(len(os.Args) == 5, "usage: state PORT SEED FILE")
+		shareState(number(2), os.Args[3], os.Args[4])
 		return
 	case "idle":
 		figures = idle(number(2), number(3))

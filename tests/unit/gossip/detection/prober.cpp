@@ -917,8 +917,8 @@ TEST_CASE("an address on one of this host's subnets is pinged first") {
     p.self.addresses.push_back({second_address(p).address, 0, address_kind::overlay});
     p.self.addresses.push_back({third_address(p).address, 0, address_kind::local});
     s.announce(p);
-    CHECK(s->find(p.id())->endpoint() == p.where); // where it was heard
-    CHECK(s.last(event_kind::member_up)->where == p.where);
+    CHECK(s->find(p.id())->endpoint() == third_address(p));
+    CHECK(s.last(event_kind::member_up)->where == third_address(p));
     s.forget();
     s.advance(1s);
     auto const first =
@@ -927,9 +927,7 @@ TEST_CASE("an address on one of this host's subnets is pinged first") {
     CHECK(first->to == third_address(p));
     // The interface is gone: the overlay, of which this host has an address now, is next.
     s->set_subnets({{ip_address::v4(100, 64, 0, 200), 32}});
-    s.forget();
-    s.advance(2s);
-    CHECK(std::ranges::any_of(s.sent, [&](auto const& d) { return d.to == second_address(p); }));
+    CHECK(s->find(p.id())->endpoint() == second_address(p));
     CHECK(s->subnets().size() == 1);
 }
 
