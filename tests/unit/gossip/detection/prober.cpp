@@ -916,7 +916,8 @@ TEST_CASE("an address on one of this host's subnets is pinged first") {
     puppet& p = s.add(1);
     p.self.addresses.push_back({second_address(p).address, 0, address_kind::overlay});
     p.self.addresses.push_back({third_address(p).address, 0, address_kind::local});
-    s.announce(p);
+    auto const record = p.record(); // from a third party, because an address where it was heard would come first
+    REQUIRE(s.call([&](auto& e, auto now, auto& out) { return e.introduce(record, now, out); }));
     CHECK(s->find(p.id())->endpoint() == third_address(p));
     CHECK(s.last(event_kind::member_up)->where == third_address(p));
     s.forget();
