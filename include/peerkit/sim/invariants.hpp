@@ -212,9 +212,11 @@ public:
         return told_wrong("a view shows a state that does not exist");
     }
     /// Returns a member that the events announced and the list does not have; none if there is no such member.
-    [[nodiscard]] std::optional<node_index> end_scan() const noexcept {
+    [[nodiscard]] std::optional<node_index> end_scan() noexcept {
         for (std::size_t i = 0; i < memory_.size(); ++i) {
-            if (memory_[i].scan != scan_ && memory_[i].told != phase::none) return static_cast<node_index>(i);
+            if (memory_[i].scan == scan_) continue;
+            if (memory_[i].told != phase::none) return static_cast<node_index>(i);
+            memory_[i] = entry{}; // a tombstone that came without an event is also removed without one
         }
         return std::nullopt;
     }

@@ -100,6 +100,19 @@ TEST_CASE("the view is what the events tell") {
     CHECK(fresh.on_member(3, {1, alive}));
 }
 
+TEST_CASE("a tombstone that came without an event is forgotten only once the view has dropped it") {
+    for (bool const is_dropped : {false, true}) {
+        sim::view_memory m;
+        m.begin_scan();
+        CHECK_FALSE(m.on_member(1, {1, dead}));
+        if (is_dropped) m.begin_scan();
+        CHECK_FALSE(m.end_scan());
+        CHECK_FALSE(m.on_event(1, gossip::event_kind::member_up, 1));
+        m.begin_scan();
+        CHECK(static_cast<bool>(m.on_member(1, {1, alive})) != is_dropped);
+    }
+}
+
 TEST_CASE("a member that is told and not shown, or shown twice, is noticed") {
     sim::view_memory m = with_one();
     m.begin_scan();
