@@ -41,10 +41,8 @@ TEST_CASE("a mass start on a small host ends, but only if timers may stretch") {
     if (converges) CHECK(world.run_until([&] { return highest_load_factor(world) == 1; }, 2min, 1s));
 }
 
-// A few of these restarts still end in lasting overload; docs/plan.md states that.
-TEST_CASE("four in five small clusters that restart with five times their idle CPU time converge") {
+TEST_CASE("small clusters that restart with five times their idle CPU time converge") {
     std::uint64_t const trials = full() ? 100 : 7;
-    std::uint64_t converged = 0;
     for (std::uint64_t seed = 1; seed <= trials; ++seed) {
         std::size_t const size = 25 + seed % 16;
         cluster world{size, seed, {}, without_audit};
@@ -55,9 +53,9 @@ TEST_CASE("four in five small clusters that restart with five times their idle C
         auto const millicores = static_cast<std::uint32_t>(5 * (cpu.time_used() - before) / 30ms + 1);
         peerkit::sim::cold_start(world, 2s, percent(100));
         cpu.set_host_limit(millicores);
-        if (world.run_until([&] { return world.running() == size && world.all_see_all(); }, 3min, 1s)) ++converged;
+        CAPTURE(seed);
+        CHECK(world.run_until([&] { return world.running() == size && world.all_see_all(); }, 3min, 1s));
     }
-    CHECK(5 * converged >= 4 * trials);
 }
 
 TEST_CASE("one starved node stretches its own timers and nobody else's") {

@@ -28,7 +28,8 @@ namespace gossip::detail {
 /// Slow members have no effect, except during a mass join. A fair scheduler then starves the nodes that are verifying
 /// the newcomers, while those that cause the load see no late timers, and doubling would react only after they had all
 /// accused each other. So three slow members raise the factor at once. How far, and for how long that remains
-/// possible, is in proportion to the number of newcomers.
+/// possible, is in proportion to the number of newcomers. A small mass join has a low factor, with which a starved host
+/// needs longer to absorb it. It therefore lasts `mass_join_periods` on a node whose own timers are late.
 ///
 /// Members that are merely silent may have failed instead, so the factor that they cause is provisional. Unless a
 /// member turns out to be slow within one hold, it returns to 1 and silence counts no more. Otherwise churn would feed
@@ -58,8 +59,7 @@ public:
         bool const is_saturated = start - tolerance(tuning) <= late_until_;
         if (!is_saturated) late_since_ = start;
         late_until_ = now;
-        if (is_saturated && now < saturated_join_limit_)
-            mass_join_until_ = mass_join_limit_ = std::max(mass_join_limit_, saturated_join_limit_);
+        if (now < small_join_limit_) mass_join_until_ = mass_join_limit_ = small_join_limit_;
         duration const absorbed = stretch(tolerance(tuning));
         if (is_saturated && now - late_since_ > absorbed / 2)
             hold_at(now - late_since_ > absorbed ? value_ * 2 : value_, now, tuning);
@@ -78,7 +78,7 @@ public:
         growth_ = static_cast<unsigned>(members - baseline_);
         duration const length = std::min(tuning.probe_period * (growth_ / newcomers_per_step), window);
         mass_join_limit_ = std::max(mass_join_limit_, now + length);
-        saturated_join_limit_ = now + window / 2;
+        small_join_limit_ = growth_ / newcomers_per_step < highest_in_mass_join(tuning) ? now + window : now;
         mass_join_until_ = std::max(mass_join_until_, std::min(now + 2 * hold(tuning), mass_join_limit_));
     }
 
@@ -119,6 +119,10 @@ private:
     };
 
     [[nodiscard]] static duration hold(tunables const& tuning) noexcept { return tuning.probe_period * hold_periods; }
+    /// Three quarters of the default limit still let a healthy node detect a failure within a minute.
+    [[nodiscard]] static unsigned highest_in_mass_join(tunables const& tuning) noexcept {
+        return (3U * tuning.max_load_factor + 3U) / 4U;
+    }
 
     /// Notes a slow or silent member during a mass join, and returns whether there have recently been three.
     [[nodiscard]] bool is_third_slow(short_id member, time_point now, tunables const& tuning) noexcept {
@@ -129,9 +133,7 @@ private:
         return slow_.back().at >= now - stretch(hold(tuning));
     }
     void raise_for_mass_join(time_point now, tunables const& tuning) noexcept {
-        // Three quarters of the default limit still let a healthy node detect a failure within a minute.
-        unsigned const limit = (3U * tuning.max_load_factor + 3U) / 4U;
-        hold_at(std::max(value_, std::min(growth_ / newcomers_per_step, limit)), now, tuning);
+        hold_at(std::max(value_, std::min(growth_ / newcomers_per_step, highest_in_mass_join(tuning))), now, tuning);
     }
     void hold_at(unsigned value, time_point now, tunables const& tuning) noexcept {
         value_ = std::min<unsigned>(value, tuning.max_load_factor);
@@ -148,8 +150,8 @@ private:
     time_point baseline_until_{};
     time_point mass_join_until_{}; ///< at most two holds after the last newcomer, unless members are slow
     time_point mass_join_limit_{};
-    time_point saturated_join_limit_{}; ///< a starved host takes this long to absorb even a small mass join
-    std::array<sighting, 3> slow_{};    ///< the latest distinct members, newest first
+    time_point small_join_limit_{};  ///< a late timer before this prolongs the mass join until then
+    std::array<sighting, 3> slow_{}; ///< the latest distinct members, newest first
 };
 
 } // namespace gossip::detail

@@ -147,6 +147,18 @@ TEST_CASE("a mass join without slow members ends twenty periods after the last n
     CHECK_FALSE(node.load.is_mass_join(node.now + 20s));
 }
 
+TEST_CASE("a late timer prolongs a small mass join to 120 periods, but not a large one") {
+    for (unsigned const growth : {16U, 47U, 48U, 200U}) {
+        loaded_node node;
+        time_point const joined = node.now;
+        for (std::size_t i = 0; i <= growth; ++i) node.load.on_join(1 + i, node.now, node.tuning);
+        node.wait(30s);
+        node.stall(400ms);
+        CHECK(node.load.is_mass_join(joined + 119s) == (growth < 48));
+        CHECK_FALSE(node.load.is_mass_join(joined + 120s));
+    }
+}
+
 TEST_CASE("churn that leaves the cluster's size unchanged is no mass join") {
     loaded_node node;
     for (std::size_t i = 0; i < 1000; ++i) node.load.on_join(50 + i % 5, node.now += 10ms, node.tuning);
