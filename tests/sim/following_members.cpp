@@ -17,11 +17,13 @@
 #include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 using namespace scenario;
 using peerkit::node_id;
 using peerkit::net::net_error;
+namespace discovery = peerkit::discovery;
 namespace net = peerkit::net;
 namespace sim = peerkit::sim;
 
@@ -68,6 +70,19 @@ struct follower {
     std::size_t watch_calls = 0, changes = 0;
     int stale_entries = 0;
     net::subscription watch;
+};
+
+struct slow_strategy {
+    int* resumed;
+
+    [[nodiscard]] static std::string_view name() noexcept { return "slow"; }
+    [[nodiscard]] static discovery::step begin(peerkit::time_point now) {
+        return discovery::step::ask(discovery::wait_until{.at = now + 30s});
+    }
+    [[nodiscard]] discovery::step resume(discovery::ticket, discovery::outcome const&, peerkit::time_point) const {
+        ++*resumed;
+        return discovery::step::found({});
+    }
 };
 
 sim::app_options with_identity() {
@@ -173,16 +188,33 @@ TEST_CASE("the membership settles two periods after its last change") {
 TEST_CASE("a node joins through a replaced strategy, and drops the old one's candidates") {
     sim::cluster world{1};
     world.deploy<follower>(2, {.configure = [](net::node_config& config, node_index) {
-                               config.discovery = peerkit::discovery::static_list::create("192.0.2.1");
+                               config.discovery = discovery::static_list::create("192.0.2.1");
                            }});
     CHECK(world.run(1, world[1].async_joined(20s)).error() == net_error::not_joined);
-    CHECK_FALSE(world[1].set_discovery(peerkit::discovery::static_list::create("n0:0:bad")));
-    CHECK(world[1].set_discovery(peerkit::discovery::static_list::create("192.0.2.2")));
-    CHECK(world[1].set_discovery(peerkit::discovery::static_list::create("n0")));
+    CHECK_FALSE(world[1].set_discovery(discovery::static_list::create("n0:0:bad")));
+    CHECK(world[1].set_discovery(discovery::static_list::create("192.0.2.2")));
+    CHECK(world[1].set_discovery(discovery::static_list::create("n0")));
     CHECK(world.run(1, world[1].async_joined(2s)));
     world.run_for(1min);
     for (net::candidate_info const& candidate : world[1].candidates())
         CHECK(candidate.addresses.at(0) == world.endpoint_of(0));
+}
+
+TEST_CASE("a strategy that is replaced during a slow run is never resumed, and does not delay its successor") {
+    for (duration const replaced_after : {0ms, 1ms, 2000ms, 29999ms}) {
+        CAPTURE(replaced_after.count());
+        int resumed = 0;
+        sim::cluster world{1};
+        world.deploy<follower>(2, {.configure = [&](net::node_config& config, node_index i) {
+                                   if (i == 1) config.discovery = slow_strategy{&resumed};
+                               }});
+        world.run_for(replaced_after);
+        CHECK(world[1].set_discovery(discovery::static_list::create("n0")));
+        world.run_for(1s);
+        CHECK(world[1].candidates().size() == 1);
+        world.run_for(1min);
+        CHECK(resumed == 0);
+    }
 }
 
 TEST_CASE("the address of a machine is known before it is deployed") {
