@@ -59,20 +59,24 @@ TEST_CASE("small clusters that restart with five times their idle CPU time conve
 }
 
 TEST_CASE("one starved node stretches its own timers and nobody else's") {
-    cluster world{20, 2};
-    REQUIRE(world.joined);
-    unsigned of_others = 1;
-    for (int i = 0; i < 30; ++i) {
-        world.pause_for(0, 3s);
-        world.run_for(3100ms);
-        of_others = std::max(of_others, highest_load_factor(world, 1));
+    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+        CAPTURE(seed);
+        cluster world{20, seed};
+        REQUIRE(world.joined);
+        unsigned own = 1, of_others = 1; // the highest, since the factor falls whenever it absorbs the delays
+        for (int i = 0; i < 30; ++i) {
+            world.pause_for(0, 3s);
+            world.run_for(3100ms);
+            own = std::max(own, world.node(0).engine().load_factor());
+            of_others = std::max(of_others, highest_load_factor(world, 1));
+        }
+        CHECK(own >= 4);
+        CHECK(of_others == 1);
+        world.run_for(1min);
+        CHECK(highest_load_factor(world) == 1);
+        CHECK(world.all_see_all());
+        PEERKIT_CHECK_WORLD(world);
     }
-    CHECK(world.node(0).engine().load_factor() > 1);
-    CHECK(of_others == 1);
-    world.run_for(1min);
-    CHECK(highest_load_factor(world) == 1);
-    CHECK(world.all_see_all());
-    PEERKIT_CHECK_WORLD(world);
 }
 
 TEST_CASE("an overloaded node declares a member dead after the normal timeout if its port is closed") {
