@@ -65,6 +65,7 @@ def make_image(name: str, *command: object) -> None:
     with tempfile.TemporaryDirectory(dir=BUILD) as folder:
         root = pathlib.Path(folder) / "root"
         needed = re.findall(r"(/\S+) \(0x", run("ldd", program).stdout)
+        needed.append("/etc/ld.so.cache")  # a newer compiler's libraries are outside the loader's default folders
         for source, target in [(program, f"/bin/{program.name}"), *((library, library) for library in needed)]:
             copy = pathlib.Path(f"{root}{target}")
             copy.parent.mkdir(parents=True, exist_ok=True)
@@ -122,7 +123,7 @@ class TestScript(Case):
             set -eu
             becomes() {
                 for _ in {1..60}; do
-                    "$PEERKIT_NODE" members "${APIS%% *}" --departed >members
+                    "$PEERKIT_NODE" members --api "${APIS%% *}" --departed >members
                     ! grep -q "^lab02 .* $1 " members || return 0
                     sleep 1
                 done

@@ -289,9 +289,11 @@ class Alerts(PrometheusCase):
         node = self.start(2)[1]
 
         def starve():
-            node.process.send_signal(signal.SIGSTOP)
-            time.sleep(0.8)
-            node.process.send_signal(signal.SIGCONT)
+            for _ in range(5):  # a node that has time to catch up between stops is stalling, not overloaded
+                node.process.send_signal(signal.SIGSTOP)
+                time.sleep(0.8)
+                node.process.send_signal(signal.SIGCONT)
+                time.sleep(0.02)
             return "n1" in (self.summaries("PeerkitNodeOverloaded", "node") or {})
 
         self.until(starve, "PeerkitNodeOverloaded fires", 3 * RANGE)
