@@ -22,10 +22,12 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/explanation.hpp>
 #include <peerkit/gossip/member_query.hpp>
+#include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/member_view.hpp>
 #include <peerkit/gossip/members/address_book.hpp>
 #include <peerkit/gossip/members/forgotten.hpp>
+#include <peerkit/gossip/members/slot_column.hpp>
 #include <peerkit/gossip/nat/address_conflicts.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/wire/detail/entry.hpp>
@@ -298,7 +300,8 @@ public:
     template <typename F>
     void for_each_entry_with(std::string_view prefix, F&& f) const {
         if (entries_.store().empty()) return;
-        table_.for_each([&](slot at, member const& row) {
+        auto const owners = table_.has_changes() ? std::nullopt : snapshot_.index().entry_owners(prefix);
+        for_each_row(owners, [&](slot at, member const& row) {
             for_each_entry_at(at, prefix, [&](wire::entry_view const& e) { f(view(at, row), e); });
         });
     }
@@ -350,13 +353,17 @@ public:
     void for_each_member(F&& f) const {
         table_.for_each([&](membership::slot at, membership::member const& row) { f(view(at, row)); });
     }
-    /// Calls `f(member_view)` for the members that match, in no particular order.
+    /// Calls `f(member_view)` for the members that match, in no particular order. Searches use the index of the latest
+    /// `snapshot` if no member has changed since, and otherwise read all members.
     template <typename F>
     void for_each_member(member_query const& which, F&& f) const {
-        for_each_member([&](member_view const& m) {
-            if (which.matches(m)) f(m);
+        for_each_row(candidates(which), [&](slot at, member const& row) {
+            if (member_view const m = view(at, row); which.matches(m)) f(m);
         });
     }
+    /// Brings the engine's indexed view of the members up to date, and returns it. It takes no memory before the first
+    /// call. The reference is valid until the next call, and a copy for ever, on any thread.
+    [[nodiscard]] PEERKIT_DECL member_snapshot const& snapshot(snapshot_scope scope = snapshot_scope::links);
     /// Calls `f(member_view)` for the `count` members that match and have the shortest round trip time, nearest first.
     /// Leaves out this node. Members that are alive come before suspected ones, and members without a measured round
     /// trip time come last; see `measure`.
@@ -364,7 +371,7 @@ public:
     template <typename F>
     void for_each_nearest(std::size_t count, member_query const& which, F&& f) const {
         nearest_members nearest{count};
-        table_.for_each([&](slot at, member const& row) {
+        for_each_row(candidates(which), [&](slot at, member const& row) {
             member_view const m = view(at, row);
             if (!m.is_self() && which.matches(m)) nearest.show(at, m);
         });
@@ -450,6 +457,16 @@ private:
         entries_.store().for_each(owner, prefix, [&](wire::entry_view const& entry) {
             if (entry.applies_to(table_[owner].record().session())) f(entry);
         });
+    }
+
+    [[nodiscard]] std::optional<std::vector<slot>> candidates(member_query const& which) const {
+        return table_.has_changes() ? std::nullopt : snapshot_.index().candidates(which);
+    }
+    /// Calls `f(slot, member const&)` for these slots, or else for all members.
+    template <typename F>
+    void for_each_row(std::optional<std::vector<slot>> const& slots, F const& f) const {
+        if (!slots) return table_.for_each(f);
+        for (slot const at : *slots) f(at, table_[at]);
     }
 
     struct sender_at {
@@ -626,6 +643,13 @@ private:
                                                                duration timeout);
     [[nodiscard]] PEERKIT_DECL explanation::witness witness(short_id key) const;
 
+    // detail/engine_snapshot.ipp
+    [[nodiscard]] PEERKIT_DECL membership::snapshot_row snapshot_row_of(slot at) const;
+    [[nodiscard]] PEERKIT_DECL membership::member_link link_of(slot at) const noexcept;
+    /// Packs what `link_of` depends on, unless `indirect_bit` is set: a path through NAT depends on much more.
+    [[nodiscard]] PEERKIT_DECL std::uint64_t link_mark(slot at) const noexcept;
+    static constexpr std::uint64_t indirect_bit = 8, endpoint_bits = 15;
+
     std::array<sender_at, 2> senders_{}; ///< prefetched for this datagram and the next
     duration shortest_delay_;            ///< an input that follows the previous one sooner cannot reveal a late timer
     time_point next_seen_report_ = time_point::min();
@@ -648,6 +672,9 @@ private:
     unsigned reconnect_attempts_ = 0;
     membership::detail::plain_vector<slot> reconnect_candidates_; ///< scratch space, kept to avoid allocations
     contact_budget unproven_budget_;                              ///< for hellos and TCP handshakes
+    member_snapshot snapshot_;
+    std::uint64_t snapshots_ = 0;
+    membership::slot_column<std::uint64_t> link_marks_; ///< of the links in `snapshot_`
 };
 
 } // namespace gossip

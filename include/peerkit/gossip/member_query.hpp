@@ -70,8 +70,7 @@ private:
 struct query_argument;
 
 /// Selects members. A member matches if it fits every field that is not empty. A default `member_query` matches all
-/// members that are alive or suspected, this node included. Queries can be kept and used again; a search allocates no
-/// memory.
+/// members that are alive or suspected, this node included. Queries can be kept and used again.
 ///
 /// `name`, `role`, `capability` and `service` are lists as `in_name_list` reads them: `db1`, `db1,db2` or `db*`.
 ///

@@ -15,6 +15,7 @@
 #include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/members/digest_tree.hpp>
 #include <peerkit/gossip/members/plain_vector.hpp>
+#include <peerkit/gossip/members/shared_bytes.hpp>
 #include <peerkit/gossip/members/shared_records.hpp>
 #include <peerkit/gossip/members/slot_set.hpp>
 #include <peerkit/wire/record.hpp>
@@ -239,6 +240,27 @@ public:
     /// Removes a member. It must not be in the transmit queue or the suspicion set any more.
     PEERKIT_DECL void erase(slot at) noexcept;
 
+    /// Returns a member's record, which stays as it is when the table changes.
+    [[nodiscard]] PEERKIT_DECL shared_bytes share_record(slot at) const;
+
+    /// Returns whether a row has changed since `clear_changes`. The table notes its own changes of records, states and
+    /// entries.
+    [[nodiscard]] bool has_changes() const noexcept { return has_changes_; }
+    /// Notes a change that was made directly to a row.
+    void mark_changed(slot at) noexcept {
+        changed_.set(at, true);
+        has_changes_ = true;
+    }
+    /// Calls `f(slot)` for each changed row, which may be free by now.
+    template <typename F>
+    void for_each_changed(F const& f) const {
+        if (has_changes_) changed_.for_each(f);
+    }
+    /// Forgets which rows have changed.
+    void clear_changes() noexcept {
+        if (std::exchange(has_changes_, false)) changed_.clear();
+    }
+
     /// Returns the fingerprint of a member's record.
     [[nodiscard]] std::uint64_t record_fingerprint(slot at) const noexcept {
         return membership::fingerprint((*this)[at].record());
@@ -350,6 +372,8 @@ private:
     digest_tree digest_;
     std::vector<std::uint64_t> entries_; ///< by slot; empty as long as nobody has entries
     detail::slot_set live_;              ///< the members that are alive or suspect
+    detail::slot_set changed_;
+    bool has_changes_ = false;
 };
 
 } // namespace membership

@@ -5,7 +5,6 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/detail/rendezvous.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -14,6 +13,7 @@
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/member_query.hpp>
+#include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/io/detail/executor_copies.hpp>
 #include <peerkit/io/detail/tasks.hpp>
@@ -22,6 +22,8 @@
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/subscription.hpp>
+#include <peerkit/node/detail/owner_table.hpp>
+#include <peerkit/node/owner_options.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/use_awaitable.hpp>
@@ -31,9 +33,9 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -53,12 +55,16 @@ class moved_keys {
 public:
     /// Compares the owners before a change with those after it, where some members may have `returned`.
     moved_keys(rendezvous before, rendezvous now, std::vector<node_id> returned = {})
-        : before_{std::move(before)}, now_{std::move(now)}, returned_{std::move(returned)} {}
+        : before_{std::move(before)}, now_{std::move(now)}, returned_{std::move(returned)} {
+        std::ranges::sort(returned_);
+    }
 
     /// Returns the members that are now among a key's first `count` owners but may lack its data, because they are new
     /// owners or have `returned`.
     [[nodiscard]] std::vector<node_id> came(std::string_view key, std::size_t count = 1) const {
-        return without(now_.of(key, count), without(before_.of(key, count), returned_));
+        std::vector<node_id> kept = before_.of(key, count);
+        std::erase_if(kept, [this](node_id const& id) { return std::ranges::binary_search(returned_, id); });
+        return without(now_.of(key, count), std::move(kept));
     }
     /// Returns the members that kept their keys but may have missed writes, having restarted or been suspected.
     [[nodiscard]] std::vector<node_id> const& returned() const noexcept { return returned_; }
@@ -71,34 +77,22 @@ public:
     [[nodiscard]] moved_keys followed_by(moved_keys const& next) const {
         std::vector<node_id> returned = without(returned_, next.returned_);
         returned.insert(returned.end(), next.returned_.begin(), next.returned_.end());
-        auto const all = [](rendezvous const& of) { return of.of({}, of.size()); };
         // A member that left in this change and is back after the next one looks unchanged, but has missed writes.
-        for (node_id const& was_away : without(without(all(before_), all(now_)), returned))
+        for (node_id const& was_away : without(without(before_.ids(), now_.ids()), returned))
             returned.push_back(was_away);
-        auto const gone = without(returned, all(next.now_));
+        auto const gone = without(returned, next.now_.ids());
         return {before_, next.now_, without(std::move(returned), gone)};
     }
 
 private:
-    [[nodiscard]] static std::vector<node_id> without(std::vector<node_id> ids, std::vector<node_id> const& excluded) {
-        std::erase_if(ids, [&](node_id const& id) { return std::ranges::find(excluded, id) != excluded.end(); });
+    [[nodiscard]] static std::vector<node_id> without(std::vector<node_id> ids, std::vector<node_id> excluded) {
+        std::ranges::sort(excluded);
+        std::erase_if(ids, [&](node_id const& id) { return std::ranges::binary_search(excluded, id); });
         return ids;
     }
 
     rendezvous before_, now_;
-    std::vector<node_id> returned_;
-};
-
-/// How `key_owners` places keys. These options must be the same on all members.
-struct owner_options {
-    /// A member with weight 3 gets three times as many keys as one with weight 1, and weight 0 gets none. The weight is
-    /// 1 if the label is missing or is not a number up to 100.
-    std::string weight_label{};
-    /// A key's first owners are spread across as many zones as possible.
-    std::string zone_label{};
-    /// Hash members' names instead of their ids, so that a node without an identity file gets the same keys after a
-    /// restart. Of several members with one name, only the one that started last owns keys.
-    bool by_name = false;
+    std::vector<node_id> returned_; ///< sorted
 };
 
 /// Maps keys to members by rendezvous hashing, a form of consistent hashing, and routes requests to a key's owners. It
@@ -265,36 +259,32 @@ private:
                 why == not_admitted);
     }
 
-    /// A cache of the rendezvous rankings of the matching members. Events only mark it stale; the next lookup rebuilds
-    /// it.
+    /// Follows the node's member snapshot at each lookup, and its events for `on_moved`.
     class owner_cache : public std::enable_shared_from_this<owner_cache> {
     public:
         owner_cache(node_base& of, gossip::member_query query, owner_options options)
             : node{of.ref()}, executor{detail::copy_until_shutdown(of.executor())}, stop{of.stopping()},
               clock{detail::executor_clock::of(of.executor())}, query_{std::move(query)}, options_{std::move(options)} {
+            query_.departed = query_.unsuspected = false;
         }
 
         void on_event(gossip::event const& e) {
             bool const entry =
                 e.kind == gossip::event_kind::entry_changed || e.kind == gossip::event_kind::entry_erased;
             if (entry && query_.entry.empty() && !query_.where) return;
-            is_stale_ = true;
-            if (on_moved_ && may_have_missed_keys(e.kind) && std::ranges::find(returned_, e.subject) == returned_.end())
-                returned_.push_back(e.subject);
+            if (on_moved_ && may_have_missed_keys(e.kind)) returned_.insert(e.subject);
             schedule_report();
         }
         void set_moved_handler(moved_handler handler) {
             if (!on_moved_) reported_ = {};
+            may_have_moved_ = true;
             on_moved_ = std::move(handler);
             schedule_report();
         }
         /// Needed because requests in flight keep this object alive after its `key_owners` is gone.
         void clear_moved_handler() noexcept { on_moved_ = nullptr; }
         /// Returns the ranking for requests, in which suspected members come last.
-        [[nodiscard]] rendezvous const& ranked() {
-            refresh();
-            return ranked_;
-        }
+        [[nodiscard]] rendezvous const& ranked() { return refresh().ranked(); }
 
         node_ref node;
         std::shared_ptr<asio::any_io_executor const> executor; ///< completes requests even after the node is gone
@@ -323,74 +313,45 @@ private:
             auto const known = co_await wait_until_ready(self, never);
             if (known && !self->stop->stopped()) self->report();
         }
-        void refresh() {
-            if (!node) {
-                ranked_ = placement_ = {};
-                return;
+        [[nodiscard]] detail::owner_table const& refresh() {
+            auto const members =
+                node ? node->current_snapshot(gossip::snapshot_scope::members) : gossip::member_snapshot{};
+            may_have_moved_ |= preferred_.follow(members, query_, options_);
+            if (!query_.stable || preferred_.placement().size() != 0) {
+                fallback_.reset();
+                return preferred_;
             }
-            // A node that is not running raises no events, so the cache cannot be trusted to stay fresh.
-            if (!std::exchange(is_stale_, !node->running())) return;
-            rank(query_);
-            if (!query_.stable || placement_.size() != 0) return;
             gossip::member_query all = query_;
             all.stable = false;
-            rank(std::move(all));
-        }
-
-        void rank(gossip::member_query query) {
-            query.departed = false;
-            query.unsuspected = false;
-            ids_ = node->ids(query);
-            query.unsuspected = true;
-            auto unsuspected = node->ids(query);
-            std::ranges::sort(ids_);
-            std::ranges::sort(unsuspected);
-            ranked_ = placement_ = {};
-            if (options_.by_name) keep_latest_of_each_name();
-            for (node_id const& id : ids_) {
-                bool const needs_description =
-                    options_.by_name || !options_.weight_label.empty() || !options_.zone_label.empty();
-                description const about = needs_description ? node->find(id)->about : description{};
-                std::uint32_t const weight = parse_weight(about.label_value(options_.weight_label).value_or(""));
-                std::string_view const zone = about.label_value(options_.zone_label).value_or("");
-                std::string_view const name = options_.by_name ? about.name : std::string_view{};
-                placement_.add(id, weight, zone, false, name);
-                ranked_.add(id, weight, zone, !std::ranges::binary_search(unsuspected, id), name);
-            }
-        }
-        /// A node that restarts with a new identity overlaps with its former self, until that is declared dead.
-        void keep_latest_of_each_name() {
-            std::map<std::string, std::pair<std::uint64_t, node_id>> latest;
-            for (node_id const& id : ids_) {
-                if (auto const member = node->find(id))
-                    latest[member->name] = std::max(latest[member->name], std::pair{member->incarnation, id});
-            }
-            ids_.clear();
-            for (auto const& [name, member] : latest) ids_.push_back(member.second);
-            std::ranges::sort(ids_);
-        }
-        [[nodiscard]] static std::uint32_t parse_weight(std::string_view label) noexcept {
-            auto const weight = peerkit::detail::parse_decimal(label);
-            return weight && *weight <= 100 ? static_cast<std::uint32_t>(*weight) : 1;
+            if (!fallback_) fallback_.emplace();
+            may_have_moved_ |= fallback_->follow(members, all, options_);
+            return *fallback_;
         }
         void report() {
             is_report_posted_ = false;
-            refresh();
-            std::erase_if(returned_, [&](node_id const& id) { return !std::ranges::binary_search(ids_, id); });
-            if (placement_ == reported_ && returned_.empty()) return;
-            moved_keys const moved{std::exchange(reported_, placement_), placement_, std::exchange(returned_, {})};
+            rendezvous const& placement = refresh().placement();
+            std::vector<node_id> returned;
+            if (!returned_.empty()) {
+                for (node_id const& id : placement.ids()) {
+                    if (returned_.contains(id)) returned.push_back(id);
+                }
+                returned_.clear();
+            }
+            bool const has_moved = std::exchange(may_have_moved_, false) && placement != reported_;
+            if (!has_moved && returned.empty()) return;
+            moved_keys const moved{std::exchange(reported_, placement), placement, std::move(returned)};
             auto const handler = on_moved_; // a copy, because the handler may replace itself
             if (handler) handler(moved);
         }
 
         gossip::member_query query_;
         owner_options options_;
-        std::vector<node_id> ids_;        ///< sorted
-        std::vector<node_id> returned_;   ///< since the last report
-        rendezvous ranked_;               ///< with suspected members last
-        rendezvous placement_, reported_; ///< ignoring suspicion: the current one, and as of the last report
+        detail::owner_table preferred_;
+        std::optional<detail::owner_table> fallback_; ///< includes impaired members, while no stable one owns keys
+        std::set<node_id> returned_;                  ///< since the last report
+        rendezvous reported_;
         moved_handler on_moved_;
-        bool is_stale_ = true;
+        bool may_have_moved_ = false; ///< since the last report
         bool is_report_posted_ = false;
     };
 

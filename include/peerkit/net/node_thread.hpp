@@ -12,6 +12,7 @@
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/net/message.hpp>
 #include <peerkit/net/node.hpp>
@@ -190,8 +191,11 @@ public:
         return call([&](Node& n) { return n.async_settled(timeout); });
     }
 
-    /// Returns all members, dead ones included. Never waits for the node; the list is at most a second old.
-    [[nodiscard]] member_list members() const noexcept { return runner_->members(); }
+    /// Returns an indexed view of all members and their entries, without waiting; see `node_base::snapshot`.
+    [[nodiscard]] gossip::member_snapshot snapshot() const noexcept { return runner_->snapshot(); }
+    /// Returns copies of all members, dead ones included, in no particular order. Never waits for the node. RTTs and
+    /// ages are at most a second old.
+    [[nodiscard]] member_list members() const { return runner_->members(); }
     /// Returns the id of this node.
     [[nodiscard]] node_id const& id() const noexcept { return runner_->id(); }
 

@@ -39,9 +39,11 @@
 #include <peerkit/gossip/detail/engine_packets.ipp>
 #include <peerkit/gossip/detail/engine_rollback.ipp>
 #include <peerkit/gossip/detail/engine_running.ipp>
+#include <peerkit/gossip/detail/engine_snapshot.ipp>
 #include <peerkit/gossip/detail/explanation.ipp>
 #include <peerkit/gossip/detail/flight_recorder.ipp>
 #include <peerkit/gossip/detail/member_query.ipp>
+#include <peerkit/gossip/detail/member_snapshot.ipp>
 #include <peerkit/gossip/detail/outbox.ipp>
 #include <peerkit/gossip/detail/output_digest.ipp>
 #include <peerkit/gossip/detail/policy_recorder.ipp>
@@ -67,6 +69,7 @@
 #include <peerkit/gossip/members/address_book.ipp>
 #include <peerkit/gossip/members/entry_store.ipp>
 #include <peerkit/gossip/members/eviction.ipp>
+#include <peerkit/gossip/members/member_index.ipp>
 #include <peerkit/gossip/members/member_table.ipp>
 #include <peerkit/gossip/members/return_paths.ipp>
 #include <peerkit/gossip/members/ring.ipp>

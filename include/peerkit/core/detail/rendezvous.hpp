@@ -9,8 +9,12 @@
 #include <peerkit/detail/config.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <iterator>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,7 +29,7 @@ PEERKIT_BEGIN_NAMESPACE
 /// the same part from each other node; when it goes, its keys are spread evenly. No other key moves. Of 100,000 keys on
 /// 10 nodes, each node owns 10,000, and rarely 300 more or less.
 ///
-/// A look-up compares all nodes: about a microsecond for 1,000 of them.
+/// A look-up compares all nodes: about a microsecond for 1,000 of them, with or without zones.
 ///
 /// @par Example
 /// @code
@@ -45,32 +49,57 @@ public:
     /// @param name is hashed instead of the id, unless it is empty
     void add(node_id const& id, std::uint32_t weight, std::string_view zone, bool last = false,
              std::string_view name = {}) {
+        if (weight == 0) return;
+        tier& to = tiers_[last ? 1 : 0];
+        auto group = std::ranges::lower_bound(to.zones, zone, {}, &zone_nodes::name);
+        if (group == to.zones.end() || group->name != zone) group = to.zones.insert(group, {std::string{zone}});
         std::uint64_t const identity =
             name.empty() ? static_cast<std::uint64_t>(id.short_id()) : word_hash::mixed(hash_of(name));
-        if (weight != 0) (last ? last_ : first_).push_back({id, identity, weight, std::string{zone}});
-        has_zones_ = has_zones_ || !zone.empty();
+        auto const position = std::ranges::lower_bound(group->ids, id) - group->ids.begin();
+        group->ids.insert(group->ids.begin() + position, id);
+        group->lots.insert(group->lots.begin() + position, {identity, weight});
+        ++to.size;
+    }
+    /// Removes a node that was added with this zone, if there is one.
+    void remove(node_id const& id, std::string_view zone = {}) {
+        for (tier& from : tiers_) {
+            auto const group = std::ranges::lower_bound(from.zones, zone, {}, &zone_nodes::name);
+            if (group == from.zones.end()) continue;
+            auto const found = std::ranges::lower_bound(group->ids, id);
+            if (found == group->ids.end() || *found != id) continue;
+            group->lots.erase(group->lots.begin() + (found - group->ids.begin()));
+            group->ids.erase(found);
+            if (group->ids.empty()) from.zones.erase(group);
+            --from.size;
+        }
     }
     /// Returns the number of nodes.
-    [[nodiscard]] std::size_t size() const noexcept { return first_.size() + last_.size(); }
+    [[nodiscard]] std::size_t size() const noexcept { return tiers_[0].size + tiers_[1].size; }
+    /// Returns all nodes, in no particular order.
+    [[nodiscard]] std::vector<node_id> ids() const {
+        std::vector<node_id> all;
+        for (tier const& from : tiers_) {
+            for (zone_nodes const& zone : from.zones) all.insert(all.end(), zone.ids.begin(), zone.ids.end());
+        }
+        return all;
+    }
 
     /// Returns the first `count` nodes in the order of a key; fewer if there are not so many.
     [[nodiscard]] std::vector<node_id> of(std::string_view key, std::size_t count = 1) const {
         std::uint64_t const hash = hash_of(key);
         std::vector<node_id> found;
-        append(found, first_, hash, count);
-        append(found, last_, hash, count - std::min(count, found.size()));
+        found.reserve(std::min(count, size()));
+        for (tier const& from : tiers_) append(found, from, hash, std::min(count - found.size(), from.size));
         return found;
     }
 
-    /// Compares the nodes, in the order in which they were added.
+    /// Compares the nodes, whatever the order in which they were added.
     [[nodiscard]] friend bool operator==(rendezvous const&, rendezvous const&) = default;
 
 private:
-    struct known_node {
-        node_id id;
+    struct lot {
         std::uint64_t identity; ///< the short id, or the hash of the name
         std::uint32_t weight;
-        std::string zone;
 
         /// The best of `weight` draws, so that its chance to be first follows its weight.
         [[nodiscard]] std::uint64_t score(std::uint64_t key) const noexcept {
@@ -80,11 +109,29 @@ private:
                 best = std::max(best, word_hash::mixed(seed ^ word_hash::mixed(i)));
             return best;
         }
-        friend bool operator==(known_node const&, known_node const&) = default;
+        friend bool operator==(lot const&, lot const&) = default;
     };
+    struct zone_nodes {
+        std::string name;           ///< empty: each node is a zone by itself
+        std::vector<node_id> ids{}; ///< sorted
+        std::vector<lot> lots{};    ///< of `ids`; kept apart so that a look-up reads less memory
+        friend bool operator==(zone_nodes const&, zone_nodes const&) = default;
+    };
+    struct tier {
+        std::vector<zone_nodes> zones; ///< sorted by name
+        std::size_t size = 0;
+        friend bool operator==(tier const&, tier const&) = default;
+    };
+    /// Taking the zones in turn is the same as sorting by the rank within the zone, and then by score.
     struct place {
+        std::size_t rank_in_zone;
         std::uint64_t score;
-        known_node const* node;
+        node_id const* id;
+
+        [[nodiscard]] friend bool operator<(place const& left, place const& right) noexcept {
+            if (left.rank_in_zone != right.rank_in_zone) return left.rank_in_zone < right.rank_in_zone;
+            return left.score != right.score ? left.score > right.score : *left.id < *right.id;
+        }
     };
 
     [[nodiscard]] static std::uint64_t hash_of(std::string_view text) noexcept {
@@ -92,43 +139,46 @@ private:
         hash.part(as_bytes(text));
         return hash.value();
     }
-    void append(std::vector<node_id>& to, std::vector<known_node> const& from, std::uint64_t key,
-                std::size_t count) const {
-        count = std::min(count, from.size());
+    static void append(std::vector<node_id>& to, tier const& from, std::uint64_t key, std::size_t count) {
         if (count == 0) return;
-        std::vector<place> best = highest(from, key, has_zones_ ? from.size() : count);
-        if (has_zones_) take_zones_in_turn(best, count);
-        for (std::size_t i = 0; i < count; ++i) to.push_back(best[i].node->id);
-    }
-    /// The highest scores, in descending order.
-    [[nodiscard]] static std::vector<place> highest(std::vector<known_node> const& from, std::uint64_t key,
-                                                    std::size_t count) {
         std::vector<place> best;
-        best.reserve(count + 1);
-        for (known_node const& one : from) {
-            std::uint64_t const score = one.score(key);
-            if (best.size() == count && score < best.back().score) continue;
-            auto const at = std::ranges::partition_point(best, [&](place const& p) { return p.score >= score; });
-            best.insert(at, {score, &one});
-            if (best.size() > count) best.pop_back();
+        best.reserve(2 * count + 1);
+        // Every zone gets a place before any gets a second one.
+        std::size_t const max_per_zone = count - std::min(count, from.zones.size()) + 1;
+        std::uint64_t floor = 0;
+        for (zone_nodes const& zone : from.zones) {
+            std::size_t const first = best.size();
+            append_highest(best, zone, key, zone.name.empty() ? count : max_per_zone, floor);
+            for (std::size_t i = first; i < best.size() && !zone.name.empty(); ++i) best[i].rank_in_zone = i - first;
+            if (first == best.size() || best.size() < count) continue;
+            if (first != 0) std::ranges::sort(best, std::less{});
+            best.resize(count);
+            if (best.back().rank_in_zone == 0) floor = best.back().score;
         }
-        return best;
+        for (place const& owner : best) to.push_back(*owner.id);
     }
-    /// Gives each of the first `count` places to the best node of the zones that have the fewest places so far.
-    static void take_zones_in_turn(std::vector<place>& best, std::size_t count) {
-        for (auto next = best.begin(); count != 0; ++next, --count) {
-            auto const places_of_zone = [&](place const& of) {
-                std::string const& zone = of.node->zone;
-                return std::count_if(best.begin(), next,
-                                     [&](place const& p) { return !zone.empty() && p.node->zone == zone; });
-            };
-            auto const chosen = std::ranges::min_element(next, best.end(), {}, places_of_zone);
-            std::rotate(next, chosen, chosen + 1);
+    /// Appends the `count` highest scores that reach `floor`, in descending order.
+    static void append_highest(std::vector<place>& to, zone_nodes const& from, std::uint64_t key, std::size_t count,
+                               std::uint64_t floor) {
+        auto const first = std::ssize(to);
+        std::size_t const full = to.size() + count;
+        std::span<lot const> const lots = from.lots;
+        for (std::size_t i = 0; i < lots.size(); ++i) {
+            std::uint64_t const score = lots[i].score(key);
+            if (score < floor) [[likely]]
+                continue;
+            to.push_back({0, score, &from.ids[i]});
+            std::push_heap(to.begin() + first, to.end());
+            if (to.size() > full) {
+                std::pop_heap(to.begin() + first, to.end());
+                to.pop_back();
+            }
+            if (to.size() == full) floor = to.begin()[first].score;
         }
+        std::sort_heap(to.begin() + first, to.end());
     }
 
-    std::vector<known_node> first_, last_;
-    bool has_zones_ = false;
+    std::array<tier, 2> tiers_; ///< the second holds the nodes that come last
 };
 
 PEERKIT_END_NAMESPACE

@@ -67,6 +67,7 @@ PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point
 
 PEERKIT_DECL std::size_t engine_core::count(member_state state) const noexcept {
     if (state < member_state::dead || table_.count(member_state::dead) == 0) return table_.count(state);
+    if (!table_.has_changes()) return snapshot_.count(state);
     std::size_t forced = 0;
     table_.for_each([&](slot, member const& row) { forced += row.forced_out() ? 1U : 0U; });
     return state == member_state::dead ? table_.count(state) - forced : table_.count(state) + forced;

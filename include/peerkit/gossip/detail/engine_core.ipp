@@ -15,6 +15,7 @@
 #include <peerkit/gossip/detail/engine_packets.ipp>
 #include <peerkit/gossip/detail/engine_rollback.ipp>
 #include <peerkit/gossip/detail/engine_running.ipp>
+#include <peerkit/gossip/detail/engine_snapshot.ipp>
 #include <peerkit/gossip/detail/signature_checker.ipp>
 #include <peerkit/gossip/detail/upcalls.ipp>
 #include <peerkit/gossip/detection/accusations.ipp>

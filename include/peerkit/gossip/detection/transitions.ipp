@@ -218,12 +218,14 @@ PEERKIT_DECL void transitions::declare_dead(context node, slot at, cause why, sh
 PEERKIT_DECL void transitions::force_out(context node, slot at) {
     member& row = node.table()[at];
     row.set_departure(std::max(row.how_departed(), membership::departure::forced));
+    node.table().mark_changed(at);
     if (!row.hearsay()) node.updates().enqueue(node, at);
 }
 
 PEERKIT_DECL void transitions::prune(context node, slot at) {
     if (node.table()[at].revoked()) return;
     node.table()[at].set_departure(membership::departure::pruned);
+    node.table().mark_changed(at);
     node.updates().enqueue(node, at);
     node.upcalls().on_pruned();
 }

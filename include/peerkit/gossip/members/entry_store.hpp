@@ -10,6 +10,7 @@
 #include <peerkit/gossip/member_table.hpp>
 #include <peerkit/gossip/members/digest_tree.hpp>
 #include <peerkit/gossip/members/plain_vector.hpp>
+#include <peerkit/gossip/members/shared_bytes.hpp>
 #include <peerkit/gossip/members/slot_column.hpp>
 #include <peerkit/gossip/members/transmit_queue.hpp>
 #include <peerkit/wire/detail/entry.hpp>
@@ -40,7 +41,8 @@ enum class entry_standing : std::uint8_t {
 /// within the caps: what is kept beyond a cap are the highest versions. What is erased stays for a while without its
 /// value, so that it is not taken over again from somebody who missed it. Nothing is verified here.
 ///
-/// Memory is taken with the first entry; a changed value that is no longer than the one before reuses its memory.
+/// Memory is taken with the first entry; a changed value that is no longer than the one before reuses its memory,
+/// unless a snapshot shares it.
 class entry_store {
 public:
     using id = std::uint32_t;
@@ -57,8 +59,10 @@ public:
     /// `none` if nothing is held of that key, not even that it was erased.
     [[nodiscard]] PEERKIT_DECL id find(slot owner, std::string_view key) const noexcept;
     [[nodiscard]] wire::entry_view operator[](id at) const noexcept {
-        return wire::entry_view::trusted({rows_[at].bytes.get(), rows_[at].size});
+        return wire::entry_view::trusted({rows_[at].bytes.data(), rows_[at].size});
     }
+    /// Returns the bytes of an entry, which stay as they are when the store changes.
+    [[nodiscard]] shared_bytes const& share(id at) const noexcept { return rows_[at].bytes; }
     /// Entries of a member that are not erased, erased ones, and the bytes of the former.
     [[nodiscard]] std::size_t count(slot owner) const noexcept { return read(owner).live; }
     [[nodiscard]] std::size_t erased(slot owner) const noexcept { return read(owner).erased; }
@@ -144,7 +148,7 @@ public:
 
 private:
     struct row {
-        std::unique_ptr<std::byte[]> bytes;
+        shared_bytes bytes;
         time_point since{}; ///< when this version was taken over
         slot owner = no_slot;
         id next = none; ///< by key; of free rows, the next free one
@@ -169,9 +173,8 @@ private:
     [[nodiscard]] static std::uint64_t print(wire::entry_view const& e, std::uint64_t salt = 0) noexcept {
         return entry_fingerprint(e.version(), signature_mark(e.signature(), salt));
     }
-    /// malloc hands out 16-byte steps less an 8-byte header: ask for what it would give anyway.
     [[nodiscard]] static constexpr std::size_t room_for(std::size_t bytes) noexcept {
-        return ((bytes + 7) / 16 + 1) * 16 - 8;
+        return shared_bytes::capacity_for(bytes);
     }
     /// How many of the changes that were charged have worn off by now.
     [[nodiscard]] PEERKIT_DECL static std::uint32_t worn(owner_row const& of, std::uint32_t per_second,
@@ -196,7 +199,7 @@ private:
     [[nodiscard]] PEERKIT_DECL id link(owner_row& of, std::string_view key) noexcept;
     /// How much memory the row needs in place of what it has; 0 if it keeps that.
     [[nodiscard]] PEERKIT_DECL static std::size_t new_room(row const& r, std::size_t bytes) noexcept;
-    PEERKIT_DECL void hold(row& r, byte_view bytes, std::unique_ptr<std::byte[]> memory, std::size_t room) noexcept;
+    PEERKIT_DECL void hold(row& r, byte_view bytes, shared_bytes memory, std::size_t room) noexcept;
     /// Of a row that is linked nowhere any more but in the queue.
     PEERKIT_DECL void release(id at) noexcept;
 

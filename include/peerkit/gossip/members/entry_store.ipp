@@ -55,7 +55,7 @@ PEERKIT_DECL entry_store::id entry_store::put(slot owner, wire::entry_view const
     id at = find(owner, said.key());
     // All memory is taken before anything is evicted or counted.
     std::size_t const room = at == none ? room_for(said.bytes().size()) : new_room(rows_[at], said.bytes().size());
-    std::unique_ptr<std::byte[]> memory{room != 0 ? new std::byte[room] : nullptr};
+    shared_bytes memory = room != 0 ? shared_bytes{said.bytes()} : shared_bytes{};
     if (at == none && free_ == none) {
         rows_.emplace_back();
         free_ = static_cast<id>(rows_.size() - 1);
@@ -257,17 +257,17 @@ PEERKIT_DECL entry_store::id entry_store::link(owner_row& of, std::string_view k
 PEERKIT_DECL std::size_t entry_store::new_room(row const& r, std::size_t bytes) noexcept {
     std::size_t const room = room_for(bytes);
     // What a large value leaves behind when it becomes small is given back.
-    return bytes > r.capacity || room * 2 < r.capacity ? room : 0;
+    return bytes > r.capacity || room * 2 < r.capacity || !r.bytes.is_unique() ? room : 0;
 }
 
-PEERKIT_DECL void entry_store::hold(row& r, byte_view bytes, std::unique_ptr<std::byte[]> memory,
-                                    std::size_t room) noexcept {
+PEERKIT_DECL void entry_store::hold(row& r, byte_view bytes, shared_bytes memory, std::size_t room) noexcept {
     if (memory) {
         r.bytes = std::move(memory);
         bytes_ += room - r.capacity;
         r.capacity = static_cast<std::uint16_t>(room);
+    } else {
+        r.bytes.overwrite(bytes);
     }
-    copy_bytes(bytes, {r.bytes.get(), r.capacity});
     r.size = static_cast<std::uint16_t>(bytes.size());
 }
 

@@ -38,6 +38,8 @@ public:
         std::int64_t const ago = (last % cycle - (held - 1) + cycle) % cycle;
         return time_point{step * (last - ago)};
     }
+    /// Changes whenever `find` does.
+    [[nodiscard]] std::uint16_t code(slot at) const noexcept { return moments_[at]; }
     /// Loads ahead of a call for that slot.
     void expect(slot at) const noexcept { moments_.expect(at); }
     /// The slot is another member's from now on.

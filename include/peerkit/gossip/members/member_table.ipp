@@ -28,6 +28,7 @@ PEERKIT_DECL slot member_table::insert(wire::record_view const& record, member_s
     slot const at = free_ != no_slot ? free_ : end_;
     if (at / block_rows == blocks_.size()) {
         live_.reserve(at + block_rows);
+        changed_.reserve(at + block_rows);
         blocks_.push_back(std::make_unique<block>());
     }
     member& row = (*this)[at];
@@ -64,6 +65,7 @@ PEERKIT_DECL void member_table::replace(slot at, wire::record_view const& record
 
 PEERKIT_DECL void member_table::set_state(slot at, member_state state, time_point now) noexcept {
     member& row = (*this)[at];
+    mark_changed(at); // even if the state stays: the caller may have changed how the member departed
     if (row.state == state) return;
     bool const before = row.compared();
     --counts_[static_cast<std::size_t>(row.state)];
@@ -77,6 +79,7 @@ PEERKIT_DECL void member_table::set_state(slot at, member_state state, time_poin
 
 PEERKIT_DECL void member_table::erase(slot at) noexcept {
     member& row = (*this)[at];
+    mark_changed(at);
     unplace(at);
     if (row.compared()) digest_.remove(row.key, fingerprint(at));
     if (at < entries_.size()) entries_[at] = 0;
@@ -102,6 +105,7 @@ PEERKIT_DECL void member_table::set_entries_sum(slot at, std::uint64_t sum) {
         entries_.resize(slots);
     }
     entries_[at] = sum;
+    mark_changed(at);
     member const& row = (*this)[at];
     if (!row.compared()) return;
     digest_.remove(row.key, before);
@@ -133,6 +137,7 @@ PEERKIT_DECL int member_table::check_invariants() const noexcept {
 PEERKIT_DECL void member_table::describe(slot at, wire::record_view const& record,
                                          std::optional<std::size_t> kept) noexcept {
     member& row = (*this)[at];
+    mark_changed(at);
     bool const several = record.address_count() > 1;
     if (several || row.several) {
         row.address = static_cast<std::uint16_t>(kept.value_or(0) & 7U);
@@ -162,16 +167,26 @@ PEERKIT_DECL void member_table::hold(member& row, byte_view bytes) {
         row.bytes = taken;
         return;
     }
-    // malloc hands out 16-byte steps less an 8-byte header: ask for what it would give anyway.
-    auto const room = [](std::size_t size) { return ((size + 7) / 16 + 1) * 16 - 8; };
-    if (row.bytes == nullptr || room(bytes.size()) != room(row.size))
-        delete[] std::exchange(row.bytes, new std::byte[room(bytes.size())]);
-    copy_bytes(bytes, {const_cast<std::byte*>(row.bytes), bytes.size()}); // it was made above, not shared
+    shared_bytes held = shared_bytes::adopt(row.bytes);
+    bool const fits =
+        held.is_unique() && shared_bytes::capacity_for(bytes.size()) == shared_bytes::capacity_for(row.size);
+    if (fits) held.overwrite(bytes);
+    (void)held.release(); // the row keeps its record if the allocation fails
+    if (!fits) (void)shared_bytes::adopt(std::exchange(row.bytes, shared_bytes{bytes}.release()));
+}
+
+PEERKIT_DECL shared_bytes member_table::share_record(slot at) const {
+    member const& row = (*this)[at];
+    if (shared_ != nullptr) return shared_bytes{row.record_bytes()};
+    shared_bytes held = shared_bytes::adopt(row.bytes);
+    shared_bytes copy = held;
+    (void)held.release();
+    return copy;
 }
 
 PEERKIT_DECL void member_table::release(member& row) noexcept {
     if (shared_ == nullptr) {
-        delete[] row.bytes;
+        (void)shared_bytes::adopt(row.bytes);
     } else if (row.bytes != nullptr) {
         shared_->give_back(row.bytes);
     }

@@ -55,6 +55,8 @@ public:
         std::uint64_t const smoothed = trip_value(held >> part_bits);
         return round_trip{of(smoothed), of(part_of(smoothed, held & part_mask))};
     }
+    /// Changes whenever `estimate` does.
+    [[nodiscard]] std::uint16_t code(slot at) const noexcept { return codes_[at]; }
     /// Loads ahead of a call for that slot.
     void expect(slot at) const noexcept { codes_.expect(at); }
     /// The slot is another member's from now on.

@@ -23,6 +23,9 @@ public:
         std::uint64_t& word = words_[at / word_bits];
         word = present ? word | bit(at) : word & ~bit(at);
     }
+    void clear() noexcept {
+        for (std::uint64_t& word : words_) word = 0;
+    }
     [[nodiscard]] bool contains(std::uint32_t at) const noexcept { return (words_[at / word_bits] & bit(at)) != 0; }
 
     /// Returns the slot at position `rank` in ascending order. The set must have more than `rank` slots.

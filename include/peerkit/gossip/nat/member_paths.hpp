@@ -55,6 +55,8 @@ public:
         const_context node, slot at, membership::address_book::endpoints const& defaults) const noexcept;
     /// The live relays to try for a member, the preferred one first. Unused elements are zero.
     [[nodiscard]] PEERKIT_DECL relay_pair relays_for(const_context node, slot at) const noexcept;
+    /// Whether the member has an entry, even an expired one.
+    [[nodiscard]] bool is_tracked(slot at) const noexcept { return find(at, time_point::min()) != nullptr; }
     /// Whether the member's record says that it is behind NAT or a firewall.
     [[nodiscard]] PEERKIT_DECL bool is_behind_nat(slot at) const noexcept;
     /// Whether the member is behind NAT and its record names a live relay.

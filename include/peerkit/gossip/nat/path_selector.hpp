@@ -99,6 +99,7 @@ public:
     [[nodiscard]] member_path describe(const_context node, slot at) const noexcept {
         return members_.describe(node, at);
     }
+    [[nodiscard]] bool is_tracked(slot at) const noexcept { return !members_.empty() && members_.is_tracked(at); }
     [[nodiscard]] bool uses_nat_traversal() const noexcept { return !members_.empty(); }
     [[nodiscard]] auto cut_off_since(const_context node, slot at) const noexcept {
         return members_.cut_off_since(node, at);

@@ -16,6 +16,7 @@
 #include <peerkit/node/io/flush_operation.hpp>
 #include <peerkit/node/io/group_request.hpp>
 #include <peerkit/node/io/measure_members.hpp>
+#include <peerkit/node/io/member_copies.hpp>
 #include <peerkit/node/io/memory_keeper.hpp>
 #include <peerkit/node/io/node_runtime.hpp>
 #include <peerkit/node/node_core.hpp>
@@ -62,20 +63,7 @@ inline void fill_defaults(description& self, std::uint16_t gossip_port, std::vec
 }
 [[nodiscard]] inline member_info to_info(gossip::member_view const& m, gossip::engine_core const& engine,
                                          time_point now) {
-    member_info copy;
-    copy.id = m.id();
-    copy.about = m.record().to_description();
-    copy.name = copy.about.name;
-    copy.state = m.state();
-    copy.incarnation = m.incarnation();
-    copy.endpoint = m.endpoint();
-    copy.in_state = now - m.since();
-    copy.is_self = m.is_self();
-    copy.impairment = m.impairment();
-    if (auto const rtt = m.round_trip()) copy.round_trip = rtt->smoothed;
-    if (auto const heard = m.last_heard(now)) copy.heard_since = now - *heard;
-    copy.path = *engine.path_to(m.short_id());
-    return copy;
+    return copy_member(m, *engine.path_to(m.short_id()), now);
 }
 
 inline asio::awaitable<result<void>> sleep_for(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
@@ -470,6 +458,18 @@ PEERKIT_NODE_DECL result<void> node_base::revoke(byte_view revocation) {
     if (!record->revoked()) return fail(gossip::gossip_error::stale, 0, "revocation");
     return runtime_->call_if_running(
         [&](auto& logic, auto now, auto& out) { return logic.introduce(revocation, now, out); });
+}
+
+PEERKIT_NODE_DECL gossip::member_snapshot node_base::snapshot() const noexcept {
+    return runtime_->members().published()->read();
+}
+
+PEERKIT_NODE_DECL gossip::member_snapshot node_base::current_snapshot(gossip::snapshot_scope scope) const {
+    return runtime_->members().current(scope);
+}
+
+PEERKIT_NODE_DECL std::shared_ptr<detail::published_members> node_base::published_members() const noexcept {
+    return runtime_->members().published();
 }
 
 PEERKIT_NODE_DECL std::vector<member_info> node_base::members() const { return members({.departed = true}); }

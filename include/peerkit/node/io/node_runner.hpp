@@ -7,13 +7,13 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/io/detail/coroutine_handler.hpp>
 #include <peerkit/io/detail/inline_function.hpp>
 #include <peerkit/io/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/message.hpp>
 #include <peerkit/net/node_base.hpp>
-#include <peerkit/node/io/atomic_snapshot.hpp>
 #include <peerkit/node/io/inbox.hpp>
 #include <peerkit/sys/descriptor.hpp>
 
@@ -21,7 +21,6 @@
 #include <asio/awaitable.hpp>
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
-#include <asio/steady_timer.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -40,6 +39,8 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
+
+class member_copies;
 
 template <typename T>
 asio::awaitable<void> store_result(asio::awaitable<T> work, std::optional<T>* value) {
@@ -117,7 +118,7 @@ public:
 
     /// @name Only on the node's thread
     /// @{
-    /// Starts feeding events to the inbox and publishing member snapshots. Later calls do nothing.
+    /// Starts feeding events to the inbox. Later calls do nothing.
     PEERKIT_DECL void start_collecting();
     /// Replaces the node's notice handler with one that feeds the inbox.
     PEERKIT_DECL void collect_notices();
@@ -128,7 +129,8 @@ public:
     [[nodiscard]] asio::any_io_executor const& executor() const noexcept { return executor_; }
     [[nodiscard]] bool is_own_thread() const noexcept { return thread_id_.load() == std::this_thread::get_id(); }
     [[nodiscard]] std::shared_ptr<detail::inbox> const& inbox() const noexcept { return inbox_; }
-    [[nodiscard]] member_list members() const noexcept { return members_.load(); }
+    [[nodiscard]] PEERKIT_DECL gossip::member_snapshot snapshot() const noexcept;
+    [[nodiscard]] PEERKIT_DECL member_list members() const;
     [[nodiscard]] node_id const& id() const noexcept { return id_; }
     void on_event(event_handler handler) { on_event_.set(std::move(handler)); }
 
@@ -152,21 +154,17 @@ private:
     PEERKIT_DECL void wait_for(std::future<void> outcome, lock locked);
     PEERKIT_DECL void sync_with_loop();
     PEERKIT_DECL void run_loop();
-    PEERKIT_DECL void publish_members();
-    /// Schedules a snapshot unless one is due sooner, so that a burst of changes costs a single copy.
-    PEERKIT_DECL void publish_members_within(std::chrono::milliseconds delay);
 
     event_loop loop_{1};
     asio::any_io_executor executor_ = loop_.get_executor();
     asio::executor_work_guard<asio::io_context::executor_type> work_{loop_.get_executor()};
-    asio::steady_timer snapshot_timer_{executor_};
-    steady::time_point snapshot_due_ = steady::time_point::max();
     std::shared_ptr<detail::inbox> inbox_;
     std::shared_ptr<node_base> node_;
     node_id id_;
     event_listener events_;
     replaceable_handler<event_handler> on_event_;
-    atomic_snapshot<std::vector<member_info>> members_;
+    std::shared_ptr<published_members> members_;
+    std::shared_ptr<member_copies> copies_;
     std::optional<steady::time_point> shutdown_deadline_; ///< set by `shut_down`, on the node's thread
     std::thread thread_;
     std::atomic<std::thread::id> thread_id_;

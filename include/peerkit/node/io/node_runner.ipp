@@ -8,6 +8,8 @@
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/detail/tasks.hpp>
+#include <peerkit/node/io/member_copies.hpp>
+#include <peerkit/node/io/member_publisher.hpp>
 #include <peerkit/sys/host.hpp>
 
 #include <asio/error_code.hpp>
@@ -23,7 +25,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 PEERKIT_DECL node_runner::node_runner()
-    : inbox_{std::make_shared<detail::inbox>()}, process_id_{sys::own_process_id()} {}
+    : inbox_{std::make_shared<detail::inbox>()}, copies_{std::make_shared<member_copies>()},
+      process_id_{sys::own_process_id()} {}
 PEERKIT_DECL node_runner::~node_runner() = default;
 
 PEERKIT_DECL result<std::shared_ptr<node_runner>> node_runner::create() {
@@ -36,6 +39,8 @@ PEERKIT_DECL result<std::shared_ptr<node_runner>> node_runner::create() {
 PEERKIT_DECL result<void> node_runner::launch(std::shared_ptr<node_base> node) {
     node_ = std::move(node);
     id_ = node_->id();
+    members_ = node_->published_members();
+    members_->set_has_readers();
     node_->on_drain([this] {
         // Another member can retry elsewhere, but what the node has sent to itself is part of its flush.
         auto const spared = inbox_->is_polled() ? std::optional{id_} : std::nullopt;
@@ -58,7 +63,6 @@ PEERKIT_DECL void node_runner::shut_down() {
     if (thread_.joinable()) {
         post_task(executor_, [this] {
             node_->stop();
-            snapshot_timer_.cancel();
             work_.reset();
             // Cancelled operations, and the application's own coroutines, get a second to finish.
             shutdown_deadline_ = steady::now() + std::chrono::seconds{1};
@@ -179,12 +183,7 @@ PEERKIT_DECL void node_runner::run_loop() {
 
 PEERKIT_DECL void node_runner::start_collecting() {
     if (events_) return;
-    events_ = node_->add_event_handler([this](gossip::event const& event) {
-        inbox_->push(event);
-        if (event.kind == gossip::event_kind::joined) publish_members(); // before `wait_joined` returns
-        if (event.kind <= gossip::event_kind::member_removed) publish_members_within(std::chrono::milliseconds{20});
-    });
-    publish_members_within(std::chrono::milliseconds{0});
+    events_ = node_->add_event_handler([this](gossip::event const& event) { inbox_->push(event); });
 }
 
 PEERKIT_DECL void node_runner::collect_notices() {
@@ -221,22 +220,11 @@ PEERKIT_DECL subscription node_runner::watch(gossip::member_query query, members
     }};
 }
 
-PEERKIT_DECL void node_runner::publish_members() {
-    members_.store(std::make_shared<std::vector<member_info> const>(node_->members()));
-}
+PEERKIT_DECL gossip::member_snapshot node_runner::snapshot() const noexcept { return members_->read(); }
 
-PEERKIT_DECL void node_runner::publish_members_within(std::chrono::milliseconds delay) {
-    auto const due = steady::now() + delay;
-    if (snapshot_due_ <= due) return;
-    snapshot_due_ = due;
-    snapshot_timer_.expires_at(due);
-    snapshot_timer_.async_wait([this](asio::error_code cancelled) {
-        if (cancelled) return;
-        snapshot_due_ = steady::time_point::max();
-        publish_members();
-        // RTTs and ages change without any event.
-        if (node_->running()) publish_members_within(std::chrono::seconds{1});
-    });
+PEERKIT_DECL node_runner::member_list node_runner::members() const {
+    gossip::member_snapshot const latest = snapshot();
+    return copies_->of(latest, system_steady_clock{}.now());
 }
 
 } // namespace net::detail

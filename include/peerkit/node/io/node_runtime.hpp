@@ -24,6 +24,7 @@
 #include <peerkit/node/io/discovery_runner.hpp>
 #include <peerkit/node/io/event_dispatcher.hpp>
 #include <peerkit/node/io/initial_entries.hpp>
+#include <peerkit/node/io/member_publisher.hpp>
 #include <peerkit/node/io/memory_keeper.hpp>
 #include <peerkit/node/io/message_handlers.hpp>
 #include <peerkit/node/io/node_context.hpp>
@@ -93,6 +94,7 @@ public:
     PEERKIT_DECL void carry_out() override;
     void carry_out_and_complete() override {
         bool const nested = carrying_out_ || requests_.is_completing(); // a handler polls the event loop
+        members_.on_input();
         if (!nested) requests_.complete_after([this] { empty_outbox(); });
         carry_out();
     }
@@ -130,6 +132,7 @@ public:
     [[nodiscard]] memory_status store_status() const { return store_ ? store_->status() : memory_status{}; }
 
     [[nodiscard]] std::uint64_t random() { return simulation() != nullptr ? simulation()->random() : random_(); }
+    [[nodiscard]] detail::member_publisher& members() noexcept { return members_; }
     [[nodiscard]] detail::node_logger& notices() noexcept { return notices_; }
     [[nodiscard]] detail::discovery_runner& search() noexcept { return search_; }
     [[nodiscard]] detail::event_dispatcher& events() noexcept { return subscribers_; }
@@ -204,6 +207,7 @@ private:
     bool carrying_out_ = false;
     bool ticks_soon_ = false;
 
+    detail::member_publisher members_{*this};
     detail::node_logger notices_{*this};
     detail::discovery_runner search_;
     std::shared_ptr<memory_keeper> store_; ///< null without a store

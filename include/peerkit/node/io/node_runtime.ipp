@@ -122,6 +122,7 @@ PEERKIT_DECL void node_runtime::abandon() noexcept {
 }
 
 PEERKIT_DECL void node_runtime::carry_out() {
+    members_.on_input();
     if (carrying_out_) return;
     empty_outbox();
     while (requests_.has_queued() && requests_.send_queued()) empty_outbox();
@@ -166,6 +167,7 @@ PEERKIT_DECL void node_runtime::end() {
     auto const alive = shared_from_this();
     subscribers_.close();
     timer_.cancel();
+    members_.stop();
     if (sockets_) {
         datagrams_.stop();
         sockets_->close();

@@ -1,0 +1,94 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Times a feature at three sizes, and checks that its cost per item does not grow.
+#ifndef PEERKIT_BENCH_SCENARIO_INTERFACES_GROWTH_HPP
+#define PEERKIT_BENCH_SCENARIO_INTERFACES_GROWTH_HPP
+
+#include "support/measure.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <cstddef>
+#include <cstdio>
+#include <functional>
+#include <iterator>
+#include <limits>
+#include <map>
+#include <string>
+#include <utility>
+
+namespace bench {
+
+/// Returns the time of one call in the fastest of five rounds, each of which lasts at least two milliseconds.
+/// @param clock returns the CPU seconds of whoever does the work
+inline double cpu_seconds_per_call(std::function<void()> const& call,
+                                   std::function<double()> const& clock = measure::processor_seconds) {
+    double best = std::numeric_limits<double>::infinity();
+    std::size_t calls = 1;
+    for (int rounds = 0; rounds < 5;) {
+        double const start = clock();
+        for (std::size_t i = 0; i < calls; ++i) call();
+        double const spent = clock() - start;
+        if (spent < 0.002) {
+            calls *= 2;
+            continue;
+        }
+        best = std::min(best, spent / static_cast<double>(calls));
+        ++rounds;
+    }
+    return best;
+}
+
+/// The results of the benchmark. An item is whatever the answer consists of: one member in a listing, or the whole
+/// answer if its size is constant. A feature's growth is its cost per item at the largest size, relative to the middle
+/// size, scaled to a step of ten times.
+class growth {
+public:
+    /// Caches alone can double the cost of a larger input, whereas a scan makes it ten times as high.
+    static constexpr double max_growth = 3;
+
+    /// Measures a feature at each size, in ascending order. `cost` returns CPU seconds per item.
+    void add(std::string const& feature, std::array<std::size_t, 3> const& sizes,
+             std::function<double(std::size_t)> const& cost) {
+        for (std::size_t const size : sizes) record(feature, size, cost(size));
+    }
+    /// Adds one measurement, for features that share a growing cluster. The third one completes the feature.
+    void record(std::string const& feature, std::size_t size, double seconds_per_item) {
+        auto& costs = costs_[feature];
+        costs[size] = seconds_per_item;
+        if (costs.size() != 3) return;
+        auto const [largest, last] = *costs.rbegin();
+        auto const [middle, previous] = *std::next(costs.rbegin());
+        double const decades = std::log10(static_cast<double>(largest) / static_cast<double>(middle));
+        double const factor = std::pow(last / previous, 1 / std::max(decades, 1.0));
+        bool const grows = !(factor <= max_growth);
+        failures_ += grows ? 1 : 0;
+        std::printf("%-36s", feature.c_str());
+        for (auto const& [items, seconds] : costs) std::printf(" %7zu: %9.3f us", items, seconds * 1e6);
+        std::printf("  growth %.2f%s\n", factor, grows ? "  GROWS" : "");
+        std::fflush(stdout);
+        measure::report("interfaces." + feature + ".us", last * 1e6);
+        measure::report("interfaces." + feature + ".growth", factor);
+    }
+    /// Reports a ratio to a baseline of the same run.
+    void ratio(std::string const& key, double value) const {
+        std::printf("%-36s %.2f\n", key.c_str(), value);
+        measure::report("interfaces." + key, value);
+    }
+
+    [[nodiscard]] std::size_t failures() const noexcept { return failures_; }
+
+private:
+    std::map<std::string, std::map<std::size_t, double>> costs_;
+    std::size_t failures_ = 0;
+};
+
+void measure_discovery(growth& table);
+void measure_members(growth& table);
+void measure_data(growth& table);
+void measure_daemon(growth& table);
+void measure_dns(growth& table);
+
+} // namespace bench
+
+#endif
