@@ -98,12 +98,10 @@ install_zenoh() {
 }
 
 configure_and_build() {
-    local targets=(peerkit_bench)
-    [ "$mode" = quick ] || targets+=(peerkit_node) # for the mass start
     cmake -S "$root" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DPEERKIT_BUILD_BENCH=ON \
         -DPEERKIT_BUILD_TESTS=OFF -DPEERKIT_BUILD_EXAMPLES=OFF -DPEERKIT_BUILD_PROGRAMS=ON \
         "-Dzenohc_DIR=$zenoh_config" &&
-        cmake --build "$build" --target "${targets[@]}" -j "$jobs" &&
+        cmake --build "$build" --target peerkit_bench -j "$jobs" &&
         compare --only-build
 }
 
@@ -198,6 +196,7 @@ for source in bench/micro/*.cpp bench/scenario/*.cpp; do
         *) run "$name" "$build/bench/bench_$name" ;;
     esac
 done
+run interfaces "$build/bench/bench_interfaces"
 run links bench/links/run.py --programs "$build/bench" "${links[@]}"
 run compare compare --dispatch "$results/dispatch.json"
 if [ "$mode" = full ]; then

@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <cstddef>
 #include <map>
@@ -98,4 +99,39 @@ TEST_CASE("the order of a key takes the zones in turn") {
         for (node_id const& owner : zoned.of(std::to_string(key), 6)) ++places[zone_of[owner]];
         CHECK(places == std::map<unsigned, int>{{0, 2}, {1, 2}, {2, 2}});
     }
+}
+
+TEST_CASE("with any zones, each place goes to the best node of the zones that have the fewest places so far") {
+    for (unsigned seed = 0; seed < 300; ++seed) {
+        CAPTURE(seed);
+        peerkit::seeded_rng rng{seed};
+        auto const draw = [&](unsigned choices) { return static_cast<unsigned>(rng() % choices); };
+        unsigned const count = 1 + draw(40), zones = 1 + draw(12), owners = draw(2) == 0 ? 1 + draw(4) : 1 + draw(45);
+        rendezvous zoned, plain;
+        std::map<node_id, std::string> zone_of;
+        for (unsigned i = 0; i < count; ++i) {
+            unsigned const zone = std::min(draw(zones), draw(zones)), weight = 1 + draw(3);
+            zoned.add(node(i), weight, zone_of[node(i)] = zone == seed % 5 ? "" : std::to_string(zone));
+            plain.add(node(i), weight, "");
+        }
+        std::vector<node_id> remaining = plain.of(key(seed), count), expected;
+        std::map<std::string, unsigned> places;
+        while (!remaining.empty() && expected.size() < owners) {
+            auto const next =
+                std::ranges::min_element(remaining, {}, [&](auto const& id) { return places[zone_of[id]]; });
+            if (!zone_of[*next].empty()) ++places[zone_of[*next]];
+            expected.push_back(*next);
+            remaining.erase(next);
+        }
+        REQUIRE(zoned.of(key(seed), owners) == expected);
+    }
+}
+
+TEST_CASE("removing a node is the same as never adding it") {
+    rendezvous changed = nodes(10);
+    changed.add(node(10), 2, "zone", true);
+    changed.remove(node(10), "zone");
+    changed.remove(node(3));
+    changed.remove(node(11));
+    CHECK(changed == nodes(10, 3));
 }

@@ -169,3 +169,39 @@ TEST_CASE("the member snapshot includes a peer as soon as wait_joined returns") 
         CHECK(newcomer.members()->size() > 1);
     }
 }
+
+TEST_CASE("any thread reads consistent snapshots and member lists while the node changes") {
+    node_thread own = start_thread(quick("own"));
+    peerkit::net::node const& plain = *own.call([](peerkit::net::node& self) { return &self; });
+    std::atomic<std::size_t> reads{0}, inconsistencies{0};
+    workers const readers{3, [&](std::size_t) {
+                              auto const snapshot = plain.snapshot();
+                              auto const self = snapshot.self().value();
+                              // `first` is written before `second`, so it is never behind.
+                              auto const first = self.entry("first"), second = self.entry("second");
+                              if (second && (!first || first->size() < second->size())) ++inconsistencies;
+                              if (own.members()->front().incarnation < self.incarnation()) ++inconsistencies;
+                              ++reads;
+                              return true;
+                          }};
+    for (std::string value = "x"; value.size() < 100; value += 'x') {
+        REQUIRE(own.put("first", value));
+        REQUIRE(own.put("second", value));
+        REQUIRE(own.edit([&](peerkit::description& self) { self.version = std::to_string(value.size()); }));
+        REQUIRE(own.snapshot().ids({.entry = "second=" + value}).size() == 1);
+    }
+    REQUIRE(becomes_true([&] { return reads > 100; }));
+    CHECK(inconsistencies == 0);
+}
+
+TEST_CASE("snapshots catch up with RTTs, which change without an event, and outlive their node") {
+    peerkit::gossip::member_snapshot last;
+    {
+        pair_of_threads nodes;
+        REQUIRE(becomes_true([&] {
+            last = nodes.a.snapshot();
+            return last.find(nodes.b.id()).value().round_trip().has_value();
+        }));
+    }
+    CHECK(last.members({.others = true}).at(0).record().name() == "b");
+}
