@@ -93,13 +93,12 @@ public:
     members& operator=(members const&) = delete;
     ~members() { close(socket_); }
 
-    [[nodiscard]] std::size_t size() const { return all_.size(); }
+    [[nodiscard]] std::size_t size() const { return size_; }
     [[nodiscard]] node_id const& id(std::size_t i) const { return all_[i]->logic.id(); }
 
-    /// Adds members, each of which introduces itself to the node under test.
-    void grow_to(std::size_t count) {
-        while (all_.size() < count) {
-            std::size_t const i = all_.size();
+    /// Creates members in advance, so that their memory does not lie between the tested node's own allocations.
+    void reserve(std::size_t count) {
+        for (std::size_t i = all_.size(); i < count; ++i) {
             engine::options options;
             options.network = crypto::network_id_of("peerkit");
             options.self = describe(i);
@@ -109,14 +108,21 @@ public:
             options.tunables.probe_period = options.tunables.exchange_period = options.tunables.exchange_least =
                 options.tunables.contact_period = options.tunables.stream_timeout = 1h;
             all_.push_back(std::make_unique<member>(std::move(options)));
-            engine& logic = all_[i]->logic;
-            or_throw(logic.start(now(), out_));
+            or_throw(all_[i]->logic.start(now(), out_));
+            out_.clear();
+        }
+    }
+    /// Adds members, each of which introduces itself to the node under test.
+    void grow_to(std::size_t count) {
+        reserve(count);
+        for (; size_ < count; ++size_) {
+            engine& logic = all_[size_]->logic;
             if (record_.empty()) learn_record(logic);
             or_throw(logic.introduce(record_, now(), out_));
             or_throw(logic.measure(tested_id_, now(), out_));
             logic.on_tick(now(), out_);
-            send_output(i);
-            if (i % 16 == 15) serve(0);
+            send_output(size_);
+            if (size_ % 16 == 15) serve(0);
         }
         serve(5);
     }
@@ -221,6 +227,7 @@ private:
     int socket_ = socket(AF_INET, SOCK_DGRAM, 0);
     std::uint16_t port_ = 0;
     std::vector<std::unique_ptr<member>> all_;
+    std::size_t size_ = 0; ///< of those that have joined
     gossip::outbox out_;
     duration skipped_{};
     unsigned turns_ = 0;

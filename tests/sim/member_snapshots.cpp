@@ -51,7 +51,7 @@ member_texts texts_of(net::node_base const& node, bool with_links) {
 member_texts texts_of(gossip::member_snapshot const& snapshot, time_point now, bool with_links) {
     member_texts texts;
     for (gossip::member_view const& m : snapshot.members({.departed = true}))
-        texts[m.id()] = text_of(net::detail::copy_member(m, m.snapshot_row()->link.path, now), with_links);
+        texts[m.id()] = text_of(net::detail::copy_member(m, m.snapshot_row()->path(), now), with_links);
     snapshot.for_each_entry("", {.departed = true}, [&](auto const& owner, std::string_view key, byte_view value) {
         texts[owner.id()].append(" ").append(key).append(as_text(value));
     });
@@ -66,7 +66,10 @@ std::vector<node_id> sorted(std::vector<node_id> ids) {
 class churning_cluster {
 public:
     explicit churning_cluster(std::uint64_t seed) : cluster_{seed}, rng_{seed} {
-        cluster_.deploy(cluster_size, [](net::node_base&) { return std::make_unique<int>(); });
+        sim::app_options options;
+        options.configure = [](net::node_config& config, sim::node_index i) { config.relay = i == 1 || i == 2; };
+        cluster_.deploy(cluster_size, [](net::node_base&) { return std::make_unique<int>(); }, std::move(options));
+        for (sim::node_index i = 3; i < 9; ++i) cluster_.put_behind(i, cluster_.add_router());
         cluster_.run_for(5s);
         for (sim::node_index i = 0; i < cluster_size; ++i) announce(i);
     }

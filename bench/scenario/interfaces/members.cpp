@@ -42,13 +42,20 @@ struct stopwatch {
 };
 
 /// Grows the crowd, and gives each new member an entry.
-void grow(members& all, std::size_t size, std::function<void()> const& wait_for_node) {
+template <typename Node>
+void grow(members& all, std::size_t size, Node const& node) {
+    all.reserve(size);
     while (all.size() < size) {
         std::size_t const first = all.size();
         all.grow_to(std::min(size, first + 64));
-        for (std::size_t i = first; i < all.size(); ++i) all.put(i, "shard/" + name_of(i), "ready");
-        all.serve(0);
-        wait_for_node();
+        for (std::size_t i = first; i < all.size(); ++i) {
+            std::string const key = "shard/" + name_of(i);
+            for (int attempts = 0; node.snapshot().ids({.entry = key}).empty(); ++attempts) {
+                require(attempts < 5000, "an entry has not arrived");
+                if (attempts % 100 == 0) all.put(i, key, "ready");
+                all.serve(attempts < 10 ? 0 : 1);
+            }
+        }
     }
 }
 
@@ -57,8 +64,6 @@ template <typename Node>
 void time_common_calls(stopwatch const& watch, Node& node, members const& all) {
     std::string const name = name_of(watch.size / 2), key = "shard/" + name;
     node_id const id = all.id(watch.size / 2);
-    require(node.snapshot().ids({.entry = key}).size() == 1 && node.snapshot().size() > watch.size * 9 / 10,
-            "members or entries are missing");
     unsigned turn = 0;
     watch.time("find", [&] { return node.find(id); });
     watch.time("get", [&] { return node.get(id, key); });
@@ -119,7 +124,7 @@ void on_executor(bench::growth& table) {
     for (std::size_t const size : cluster_sizes()) {
         auto const added = static_cast<double>(size - all.size());
         node_seconds = 0;
-        grow(all, size, [] {});
+        grow(all, size, node);
         table.record("node.new_member", size, node_seconds / added);
         stopwatch const watch{table, "node.", size};
         time_common_calls(watch, node, all);
@@ -143,7 +148,7 @@ void through_node_thread(bench::growth& table) {
     members all{node.call([](net::node& self) { return self.local().port; })};
     std::size_t turn = 0;
     for (std::size_t const size : cluster_sizes()) {
-        grow(all, size, wait_for_node);
+        grow(all, size, node);
         stopwatch const watch{table, "thread.", size, live::process_seconds};
         time_common_calls(watch, node, all);
         watch.time("members", [&] { return node.members(); });

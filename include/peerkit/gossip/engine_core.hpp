@@ -27,7 +27,6 @@
 #include <peerkit/gossip/member_view.hpp>
 #include <peerkit/gossip/members/address_book.hpp>
 #include <peerkit/gossip/members/forgotten.hpp>
-#include <peerkit/gossip/members/slot_column.hpp>
 #include <peerkit/gossip/nat/address_conflicts.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/wire/detail/entry.hpp>
@@ -646,9 +645,9 @@ private:
     // detail/engine_snapshot.ipp
     [[nodiscard]] PEERKIT_DECL membership::snapshot_row snapshot_row_of(slot at) const;
     [[nodiscard]] PEERKIT_DECL membership::member_link link_of(slot at) const noexcept;
-    /// Packs what `link_of` depends on, unless `indirect_bit` is set: a path through NAT depends on much more.
-    [[nodiscard]] PEERKIT_DECL std::uint64_t link_mark(slot at) const noexcept;
-    static constexpr std::uint64_t indirect_bit = 8, endpoint_bits = 15;
+    /// Whether a row that the table has not marked may differ from its copy.
+    [[nodiscard]] PEERKIT_DECL bool is_outdated(membership::snapshot_row const& copy, slot at,
+                                                snapshot_scope scope) const noexcept;
 
     std::array<sender_at, 2> senders_{}; ///< prefetched for this datagram and the next
     duration shortest_delay_;            ///< an input that follows the previous one sooner cannot reveal a late timer
@@ -674,7 +673,6 @@ private:
     contact_budget unproven_budget_;                              ///< for hellos and TCP handshakes
     member_snapshot snapshot_;
     std::uint64_t snapshots_ = 0;
-    membership::slot_column<std::uint64_t> link_marks_; ///< of the links in `snapshot_`
 };
 
 } // namespace gossip

@@ -115,9 +115,8 @@ private:
     template <typename F>
     void for_each_of(std::optional<std::vector<membership::slot>> const& slots, F const& f) const {
         membership::member_index const& all = index();
-        for (std::size_t i = 0, count = slots ? slots->size() : all.end(); i < count; ++i) {
-            if (auto const* const row = all.row(slots ? (*slots)[i] : static_cast<membership::slot>(i))) f(*row);
-        }
+        if (!slots) return all.for_each_row(f);
+        for (membership::slot const at : *slots) f(all[at]);
     }
 
     std::shared_ptr<membership::member_index const> index_;
@@ -128,6 +127,7 @@ enum class snapshot_scope : std::uint8_t {
     members,   ///< members, their states, announcements and entries; costs only what has changed
     endpoints, ///< the addresses at which this node reaches them; costs a few nanoseconds per member
     links,     ///< RTTs, paths and the times when members were last heard, which change with every probe
+    dns,       ///< from now on, the index covers labels and addresses too, which makes a `node::dns_zone` faster
 };
 
 } // namespace gossip

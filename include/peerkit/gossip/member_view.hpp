@@ -78,19 +78,20 @@ public:
     /// Returns the address at which this node contacts the member. It is one that the member announces, unless it
     /// answers only where its packets come from.
     [[nodiscard]] ip_endpoint endpoint() const noexcept {
-        if (copy_ != nullptr) return copy_->link.endpoint;
+        if (copy_ != nullptr) return copy_->endpoint();
         ip_endpoint const path = paths_ != nullptr && row_->elsewhere ? paths_->find(at_) : ip_endpoint{};
         return path ? path : row_->endpoint();
     }
     /// Returns the round trip time of this node's pings to the member; nothing before the first answer.
     [[nodiscard]] std::optional<membership::round_trip> round_trip() const noexcept {
-        if (copy_ != nullptr) return copy_->link.round_trip();
+        if (copy_ != nullptr) return membership::round_trips::decode(copy_->link.trip);
         return log_ == nullptr ? std::nullopt : log_->trips.estimate(at_);
     }
     /// Returns when this node last received a packet from the member, exact to two seconds; nothing if it never did.
     [[nodiscard]] std::optional<time_point> last_heard(time_point now) const noexcept {
-        if (copy_ != nullptr) return copy_->link.heard == never ? std::nullopt : std::optional{copy_->link.heard};
-        return log_ == nullptr ? std::nullopt : log_->heard.find(at_, reachable() ? now : row_->since);
+        time_point const before = reachable() ? now : since();
+        if (copy_ != nullptr) return membership::last_heard::decode(copy_->link.heard, before);
+        return log_ == nullptr ? std::nullopt : log_->heard.find(at_, before);
     }
     /// Returns the signed announcement of the member, with its name, addresses, labels and services. To keep it, copy
     /// it with `record().to_description()`.

@@ -5,7 +5,7 @@
 
 #include <peerkit/gossip/engine_core.hpp>
 
-#include <chrono>
+#include <cstdint>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -14,32 +14,29 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
 PEERKIT_DECL member_snapshot const& engine_core::snapshot(snapshot_scope scope) {
+    membership::member_index const* current = &snapshot_.index();
     std::shared_ptr<membership::member_index> next;
-    auto const store = [&](slot at, membership::snapshot_row row) {
+    auto const begin_batch = [&] {
         if (!next) {
-            next = std::make_shared<membership::member_index>(snapshot_.index());
+            current = (next = std::make_shared<membership::member_index>(*current)).get();
             ++snapshots_;
         }
-        next->set(at, std::move(row), membership::detail::edition{snapshots_});
+        return membership::detail::edition{snapshots_};
     };
-    table_.for_each_changed([&](slot at) {
-        store(at, table_[at].used ? snapshot_row_of(at) : membership::snapshot_row{});
-        link_marks_.set(at, link_mark(at));
-    });
-    auto const refresh_link = [&](slot at, member const&) {
-        std::uint64_t const mark = link_mark(at);
-        std::uint64_t const relevant = scope == snapshot_scope::links ? ~std::uint64_t{0} : endpoint_bits;
-        if ((((mark ^ link_marks_[at]) & relevant) | (mark & indirect_bit)) == 0) return;
-        membership::snapshot_row const& stored = (next ? *next : snapshot_.index())[at];
-        membership::member_link const link = link_of(at);
-        if (scope == snapshot_scope::endpoints && link.endpoint == stored.link.endpoint) return;
-        link_marks_.set(at, mark);
-        if (link == stored.link) return;
-        membership::snapshot_row row = stored;
-        row.link = link;
-        store(at, std::move(row));
+    auto const copy_row = [&](slot at) {
+        auto const batch = begin_batch();
+        next->set(at, table_[at].used ? snapshot_row_of(at) : membership::snapshot_row{}, batch);
     };
-    if (scope != snapshot_scope::members) table_.for_each(refresh_link);
+    table_.for_each_changed(copy_row);
+    if (scope != snapshot_scope::members) {
+        table_.for_each([&](slot at, member const&) {
+            if (is_outdated((*current)[at], at, scope)) copy_row(at);
+        });
+    }
+    if (scope == snapshot_scope::dns && !current->has_optional_terms()) {
+        auto const batch = begin_batch();
+        next->add_optional_terms(batch);
+    }
     if (next) snapshot_ = member_snapshot{std::move(next)};
     table_.clear_changes(); // last, so that a failed allocation loses none
     return snapshot_;
@@ -49,35 +46,36 @@ PEERKIT_DECL membership::snapshot_row engine_core::snapshot_row_of(slot at) cons
     member_view const seen = view(at, table_[at]);
     std::vector<membership::shared_bytes> entries;
     membership::entry_store const& store = entries_.store();
-    for (auto held = store.next(at, store.none); held != store.none; held = store.next(at, held)) {
+    constexpr auto none = membership::entry_store::none;
+    entries.reserve(store.count(at));
+    for (auto held = store.next(at, none); held != none; held = store.next(at, held)) {
         if (!store[held].erased() && store[held].applies_to(seen.record().session()))
             entries.push_back(store.share(held));
     }
-    return {.record_bytes = table_.share_record(at),
-            .entry_bytes = entries.empty() ? nullptr : std::make_shared<decltype(entries) const>(std::move(entries)),
-            .since = seen.since(),
-            .link = link_of(at),
-            .state = seen.state(),
-            .forced_out = seen.forced_out(),
-            .is_self = seen.is_self()};
+    membership::snapshot_row row{.record_bytes = table_.share_record(at),
+                                 .since = seen.since(),
+                                 .link = link_of(at),
+                                 .state = seen.state(),
+                                 .forced_out = seen.forced_out(),
+                                 .is_self = seen.is_self()};
+    row.complete(std::move(entries), {seen.endpoint(), path_to(seen.short_id()).value_or(member_path{})});
+    return row;
 }
 
 PEERKIT_DECL membership::member_link engine_core::link_of(slot at) const noexcept {
-    auto const microseconds = [](duration time) {
-        return static_cast<std::uint32_t>(time / std::chrono::microseconds{1});
-    };
-    member_view const seen = view(at, table_[at]);
-    membership::round_trip const trip = seen.round_trip().value_or(membership::round_trip{});
-    return {seen.endpoint(), microseconds(trip.smoothed), microseconds(trip.variation),
-            seen.last_heard(now()).value_or(never), path_to(seen.short_id()).value_or(member_path{})};
+    member const& row = table_[at];
+    return {contacts_.trips.code(at), contacts_.heard.code(at), static_cast<std::uint8_t>(row.address), row.answered};
 }
 
-PEERKIT_DECL std::uint64_t engine_core::link_mark(slot at) const noexcept {
+PEERKIT_DECL bool engine_core::is_outdated(membership::snapshot_row const& copy, slot at,
+                                           snapshot_scope scope) const noexcept {
     member const& row = table_[at];
-    bool const is_indirect = row.elsewhere || !row.usable() || paths_.is_tracked(at);
-    std::uint64_t mark = std::uint64_t{contacts_.trips.code(at)} << 16U | contacts_.heard.code(at);
-    mark = mark << 8U | row.answered;
-    return mark << 4U | (is_indirect ? indirect_bit : 0) | row.address;
+    bool const with_links = scope != snapshot_scope::endpoints;
+    if (with_links ? copy.link != link_of(at) : copy.link.address != row.address) return true;
+    // The path to an announced address follows from the link. Any other depends on much more, and must be computed.
+    bool const was_announced = !copy.has_own_route() && (copy.path_kind != path_kind::none || !is_live(at));
+    if (was_announced && !row.elsewhere && row.usable() && !paths_.is_tracked(at)) return false;
+    return copy.endpoint() != view(at, row).endpoint() || (with_links && copy.path() != path_to(row.key));
 }
 
 } // namespace gossip

@@ -32,13 +32,15 @@ public:
     /// None if the member was not heard since it is in the table.
     /// @param before not after this, such as now, or when the member died
     [[nodiscard]] std::optional<time_point> find(slot at, time_point before) const noexcept {
-        std::uint16_t const held = moments_[at];
+        return decode(moments_[at], before);
+    }
+    /// Returns what `find` would for a member with this `code`.
+    [[nodiscard]] static std::optional<time_point> decode(std::uint16_t held, time_point before) noexcept {
         if (held == 0) return std::nullopt;
         std::int64_t const last = steps(before);
         std::int64_t const ago = (last % cycle - (held - 1) + cycle) % cycle;
         return time_point{step * (last - ago)};
     }
-    /// Changes whenever `find` does.
     [[nodiscard]] std::uint16_t code(slot at) const noexcept { return moments_[at]; }
     /// Loads ahead of a call for that slot.
     void expect(slot at) const noexcept { moments_.expect(at); }

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_GOSSIP_MEMBERS_MEMBER_INDEX_HPP
 #define PEERKIT_GOSSIP_MEMBERS_MEMBER_INDEX_HPP
 
+#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_query.hpp>
@@ -17,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -60,6 +62,10 @@ public:
     /// Replaces the row in a slot; an empty row frees it.
     PEERKIT_DECL void set(slot at, snapshot_row row, detail::edition batch);
 
+    /// Indexes the optional terms too, from now on.
+    PEERKIT_DECL void add_optional_terms(detail::edition batch);
+    [[nodiscard]] bool has_optional_terms() const noexcept { return has_optional_terms_; }
+
     /// Returns a slot above those of all members.
     [[nodiscard]] slot end() const noexcept { return static_cast<slot>(rows_.end()); }
     /// Returns null for a free slot.
@@ -73,6 +79,7 @@ public:
 
     /// Returns a member's slot, or `no_slot`.
     [[nodiscard]] PEERKIT_DECL slot find(short_id key) const noexcept;
+    /// For a term that is not indexed, it returns all members of that fitness.
     [[nodiscard]] PEERKIT_DECL postings find(term wanted, fitness best = fitness::stable,
                                              fitness worst = fitness::left) const noexcept;
     /// Returns the slots of all members that may match a query, in ascending order. Returns nothing if the index
@@ -81,6 +88,17 @@ public:
     /// The same for the members that have an entry whose key begins with `prefix`.
     [[nodiscard]] PEERKIT_DECL std::optional<std::vector<slot>> entry_owners(std::string_view prefix) const;
 
+    /// Calls `f(snapshot_row const&)` for each member, in the order of their slots.
+    template <typename F>
+    void for_each_row(F const& f) const {
+        rows_.for_each_run([&](std::span<snapshot_row const> rows) {
+            // Records are scattered over the heap, and loading them one by one would take most of the time.
+            for (snapshot_row const& next : rows) prefetch(next.record_bytes.data());
+            for (snapshot_row const& next : rows) {
+                if (next.record_bytes) f(next);
+            }
+        });
+    }
     /// Calls `f(slot)` for each slot whose row differs from that in `other`. The cost follows the number of changes
     /// if one index descends from the other.
     template <typename F>
@@ -110,8 +128,9 @@ private:
     };
 
     /// Sorted, without duplicates.
-    [[nodiscard]] PEERKIT_DECL static std::vector<posting> postings_of(slot at, snapshot_row const& row);
-    PEERKIT_DECL void update_terms(slot at, snapshot_row const& before, snapshot_row const& after,
+    [[nodiscard]] PEERKIT_DECL static std::vector<posting> postings_of(slot at, snapshot_row const& row,
+                                                                       bool with_optional);
+    PEERKIT_DECL void update_terms(std::vector<posting> const& had, std::vector<posting> const& has,
                                    detail::edition batch);
     PEERKIT_DECL void update_entries(slot at, snapshot_row const& before, snapshot_row const& after,
                                      detail::edition batch);
@@ -124,6 +143,7 @@ private:
     detail::persistent_set<posting> terms_;
     detail::persistent_set<entry_posting> entries_;
     slot self_ = no_slot;
+    bool has_optional_terms_ = false;
 };
 
 } // namespace membership

@@ -39,35 +39,41 @@ template <typename T>
 
 PEERKIT_DECL void member_index::set(slot at, snapshot_row row, detail::edition batch) {
     snapshot_row& stored = rows_.edit(at, batch);
-    if (std::ranges::equal(stored.entries(), row.entries()))
-        row.entry_bytes = stored.entry_bytes;
-    else
-        update_entries(at, stored, row, batch);
+    update_entries(at, stored, row, batch);
     if (stored.record_bytes != row.record_bytes || stored.state != row.state ||
-        stored.link.endpoint != row.link.endpoint)
-        update_terms(at, stored, row, batch);
+        (row.record_bytes && stored.endpoint() != row.endpoint()))
+        update_terms(postings_of(at, stored, has_optional_terms_), postings_of(at, row, has_optional_terms_), batch);
     if (row.is_self) self_ = at;
     stored = std::move(row);
 }
 
-PEERKIT_DECL std::vector<member_index::posting> member_index::postings_of(slot at, snapshot_row const& row) {
+PEERKIT_DECL void member_index::add_optional_terms(detail::edition batch) {
+    if (std::exchange(has_optional_terms_, true)) return;
+    for (slot at = 0; at < end(); ++at) {
+        if (snapshot_row const* const stored = row(at))
+            update_terms(postings_of(at, *stored, false), postings_of(at, *stored, true), batch);
+    }
+}
+
+PEERKIT_DECL std::vector<member_index::posting> member_index::postings_of(slot at, snapshot_row const& row,
+                                                                          bool with_optional) {
     if (!row.record_bytes) return {};
     wire::record_view const record = row.record();
     fitness const level = detail::fitness_of(row);
     std::vector<posting> all;
     all.reserve(16);
     auto const add = [&](term found_by, fitness as) {
-        all.push_back({found_by.with(as), detail::id_bits(record.short_id()), at});
+        if (with_optional || !found_by.is_optional())
+            all.push_back({found_by.with(as), detail::id_bits(record.short_id()), at});
     };
     auto const add_parents = [&](std::string_view name, term (*parent)(std::string_view)) {
         for (auto dot = name.find('.'); dot != std::string_view::npos; dot = name.find('.', dot + 1))
             add(parent(name.substr(dot + 1)), level);
     };
-    add(term::id(), fitness::stable);
     add(term::any(), level);
     add(term::name(record.name()), level);
     add_parents(record.name(), term::name_parent);
-    add(term::address(row.link.endpoint.address), level);
+    add(term::address(row.endpoint().address), level);
     for (typed_address const& announced : record.addresses()) add(term::address(announced.address), level);
     for (std::string_view const role : record.roles()) add(term::role(role), level);
     for (std::string_view const capability : record.capabilities()) add(term::capability(capability), level);
@@ -80,9 +86,8 @@ PEERKIT_DECL std::vector<member_index::posting> member_index::postings_of(slot a
     return detail::sorted_once(std::move(all));
 }
 
-PEERKIT_DECL void member_index::update_terms(slot at, snapshot_row const& before, snapshot_row const& after,
+PEERKIT_DECL void member_index::update_terms(std::vector<posting> const& had, std::vector<posting> const& has,
                                              detail::edition batch) {
-    std::vector<posting> const had = postings_of(at, before), has = postings_of(at, after);
     for (posting const& listed : had) {
         if (!std::binary_search(has.begin(), has.end(), listed)) terms_.erase(listed, batch);
     }
@@ -110,17 +115,21 @@ PEERKIT_DECL void member_index::update_entries(slot at, snapshot_row const& befo
 // ---- Searches -------------------------------------------------------------------------------------------------------
 
 PEERKIT_DECL slot member_index::find(short_id key) const noexcept {
-    posting const first{term::id().with(fitness::stable), detail::id_bits(key), 0};
-    for (std::size_t rank = terms_.rank([&](posting const& listed) { return listed < first; }); rank < terms_.size();
-         ++rank) {
-        posting const& listed = terms_[rank];
-        if (listed.key != first.key || listed.id_bits != first.id_bits) break;
-        if ((*this)[listed.at].record().short_id() == key) return listed.at;
+    using enum fitness;
+    for (fitness const level : {stable, dead, left, impaired, suspected, suspected_and_impaired}) {
+        posting const first{term::any().with(level), detail::id_bits(key), 0};
+        std::size_t rank = terms_.rank([&](posting const& listed) { return listed < first; });
+        for (; rank < terms_.size(); ++rank) {
+            posting const& listed = terms_[rank];
+            if (listed.key != first.key || listed.id_bits != first.id_bits) break;
+            if ((*this)[listed.at].record().short_id() == key) return listed.at;
+        }
     }
     return no_slot;
 }
 
 PEERKIT_DECL member_index::postings member_index::find(term wanted, fitness best, fitness worst) const noexcept {
+    if (wanted.is_optional() && !has_optional_terms_) wanted = term::any();
     return {terms_, terms_.rank([first = wanted.with(best)](posting const& listed) { return listed.key < first; }),
             terms_.rank([last = wanted.with(worst)](posting const& listed) { return listed.key <= last; })};
 }

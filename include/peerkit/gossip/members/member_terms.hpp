@@ -31,9 +31,7 @@ enum class fitness : std::uint8_t {
 class term {
 public:
     /// Every member.
-    [[nodiscard]] static constexpr term any() noexcept { return term{1}; }
-    /// Every member, by id alone: all have the fitness `stable`.
-    [[nodiscard]] static constexpr term id() noexcept { return term{0}; }
+    [[nodiscard]] static constexpr term any() noexcept { return term{0}; }
 
     [[nodiscard]] static constexpr term name(std::string_view text) noexcept { return hashed('n', text); }
     /// The members whose name ends with a dot and this text.
@@ -44,11 +42,15 @@ public:
     /// The members with a service whose name ends with a dot and this text.
     [[nodiscard]] static constexpr term service_parent(std::string_view text) noexcept { return hashed('S', text); }
     [[nodiscard]] static constexpr term label(std::string_view key, std::string_view value) noexcept {
-        return hashed(hashed('l', key).hash_, value);
+        return hashed(hashed('l', key).hash_, value).optional();
     }
     /// The members that announce this address, or are reached there.
-    [[nodiscard]] static term address(ip_address const& of) noexcept { return hashed('a', as_text(of.bytes())); }
+    [[nodiscard]] static term address(ip_address const& of) noexcept {
+        return hashed('a', as_text(of.bytes())).optional();
+    }
 
+    /// Labels and addresses make up half of a typical member's terms, and only DNS searches for them.
+    [[nodiscard]] constexpr bool is_optional() const noexcept { return is_optional_; }
     /// Returns the sort key of the members that have this term and this fitness.
     [[nodiscard]] constexpr std::uint32_t with(fitness level) const noexcept {
         return hash_ << 3U | static_cast<std::uint32_t>(level);
@@ -57,16 +59,22 @@ public:
 private:
     constexpr explicit term(std::uint32_t hash) noexcept : hash_{hash} {}
 
-    /// FNV-1a, reduced to 29 bits that are never those of `any` or `id`.
+    [[nodiscard]] constexpr term optional() const noexcept {
+        term copy = *this;
+        copy.is_optional_ = true;
+        return copy;
+    }
+    /// FNV-1a, reduced to 29 bits that are never those of `any`.
     [[nodiscard]] static constexpr term hashed(std::uint64_t seed, std::string_view text) noexcept {
         std::uint64_t hash = word_hash::mixed(seed);
         for (char const c : text)
             hash = (hash ^ static_cast<unsigned char>(peerkit::detail::to_lower(c))) * 0x100000001b3ULL;
         auto const reduced = static_cast<std::uint32_t>(word_hash::mixed(hash) >> 35U);
-        return term{reduced < 2 ? 2 : reduced};
+        return term{reduced == 0 ? 1 : reduced};
     }
 
     std::uint32_t hash_;
+    bool is_optional_ = false;
 };
 
 } // namespace membership

@@ -10,6 +10,7 @@
 #include <array>
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -35,6 +36,13 @@ public:
         return writable(parent.leaves[index % branch_size / leaf_size], batch).items[index % leaf_size];
     }
 
+    /// Calls `f(std::span<T const>)` for consecutive runs, which together hold every element that was set.
+    template <typename F>
+    void for_each_run(F const& f) const {
+        for (std::size_t index = 0; index < end_; index += leaf_size) {
+            if (leaf const* const node = leaf_at(index)) f(std::span<T const>{node->items});
+        }
+    }
     /// Calls `f(index)` in ascending order for each element that the arrays do not share. That includes the unchanged
     /// neighbours of a changed element.
     template <typename F>

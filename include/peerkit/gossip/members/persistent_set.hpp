@@ -20,7 +20,7 @@ namespace membership::detail {
 /// sampled without being read. A copy costs one pointer, and may be read on another thread while the original changes.
 ///
 /// A branch's `first` is always an element of the set, so elements may point to data that dies once they are erased.
-template <typename T, std::size_t LeafSize = 64, std::size_t Fanout = 16>
+template <typename T, std::size_t LeafSize = 128, std::size_t Fanout = 16>
 class persistent_set {
 public:
     [[nodiscard]] std::size_t size() const noexcept { return root_.size; }

@@ -49,13 +49,14 @@ public:
         codes_.set(at, packed(trip_next, part_next));
     }
     /// None before the first sample.
-    [[nodiscard]] std::optional<round_trip> estimate(slot at) const noexcept {
-        std::uint16_t const held = codes_[at];
+    [[nodiscard]] std::optional<round_trip> estimate(slot at) const noexcept { return decode(codes_[at]); }
+    /// Returns the estimate of a member with this `code`.
+    [[nodiscard]] static std::optional<round_trip> decode(std::uint16_t held) noexcept {
         if (held == 0) return std::nullopt;
         std::uint64_t const smoothed = trip_value(held >> part_bits);
         return round_trip{of(smoothed), of(part_of(smoothed, held & part_mask))};
     }
-    /// Changes whenever `estimate` does.
+    /// Zero before the first sample, and otherwise higher for a longer smoothed RTT.
     [[nodiscard]] std::uint16_t code(slot at) const noexcept { return codes_[at]; }
     /// Loads ahead of a call for that slot.
     void expect(slot at) const noexcept { codes_.expect(at); }

@@ -7,7 +7,6 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_state.hpp>
-#include <peerkit/gossip/members/round_trip.hpp>
 #include <peerkit/gossip/members/shared_bytes.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/wire/detail/entry.hpp>
@@ -19,40 +18,50 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// This node's own observations of a member. They change without an event.
+/// This node's own observations of a member, as the table encodes them. They change without an event.
 struct member_link {
-    ip_endpoint endpoint{};
-    std::uint32_t smoothed_us = 0; ///< the RTT; zero before the first sample
-    std::uint32_t variation_us = 0;
-    time_point heard = never; ///< `never`: not yet
-    gossip::member_path path{};
+    std::uint16_t trip = 0;    ///< see `round_trips::code`
+    std::uint16_t heard = 0;   ///< see `last_heard::code`
+    std::uint8_t address = 0;  ///< see `member::address`
+    std::uint8_t answered = 0; ///< see `member::answered`
 
-    [[nodiscard]] std::optional<membership::round_trip> round_trip() const noexcept {
-        using std::chrono::microseconds;
-        if (smoothed_us == 0) return std::nullopt;
-        return membership::round_trip{microseconds{smoothed_us}, microseconds{variation_us}};
-    }
     [[nodiscard]] friend bool operator==(member_link const&, member_link const&) noexcept = default;
 };
 
-/// An immutable copy of a row of the member table. It shares the bytes of the record and the entries with the table.
+/// How this node reaches a member.
+struct member_route {
+    ip_endpoint endpoint{};
+    gossip::member_path path{};
+
+    [[nodiscard]] friend bool operator==(member_route const&, member_route const&) noexcept = default;
+};
+
+/// An immutable copy of a row of the member table. It shares the bytes of the record and the entries with the table,
+/// and keeps what most members lack out of line.
 struct snapshot_row {
-    shared_bytes record_bytes{};                                    ///< null for a free row
-    std::shared_ptr<std::vector<shared_bytes> const> entry_bytes{}; ///< sorted by key; null if there are none
+    struct details {
+        std::vector<shared_bytes> entries;         ///< sorted by key
+        std::shared_ptr<member_route const> route; ///< null if it follows from the record, `link` and `path_kind`
+    };
+
+    shared_bytes record_bytes{}; ///< null for a free row
+    std::shared_ptr<details const> more{};
     time_point since{};
     member_link link{};
-    member_state state{}; ///< as programs see it: `left` if the member was forced out
-    bool forced_out = false;
-    bool is_self = false;
+    gossip::path_kind path_kind{};
+    member_state state : 2 = member_state::alive; ///< as programs see it: `left` if the member was forced out
+    bool forced_out : 1 = false;
+    bool is_self : 1 = false;
 
     [[nodiscard]] wire::record_view record() const noexcept { return wire::record_view::trusted(record_bytes.bytes()); }
     [[nodiscard]] std::span<shared_bytes const> entries() const noexcept {
-        return entry_bytes ? std::span{*entry_bytes} : std::span<shared_bytes const>{};
+        return more ? std::span{more->entries} : std::span<shared_bytes const>{};
     }
     [[nodiscard]] std::optional<byte_view> entry(std::string_view key) const noexcept {
         auto const key_of = [](shared_bytes const& held) { return wire::entry_view::trusted(held.bytes()).key(); };
@@ -61,7 +70,32 @@ struct snapshot_row {
         if (found == all.end() || key_of(*found) != key) return std::nullopt;
         return wire::entry_view::trusted(found->bytes()).value();
     }
-    [[nodiscard]] friend bool operator==(snapshot_row const&, snapshot_row const&) noexcept = default;
+    [[nodiscard]] bool has_own_route() const noexcept { return more && more->route; }
+    [[nodiscard]] ip_endpoint endpoint() const noexcept {
+        if (has_own_route()) return more->route->endpoint;
+        return link.address == 0 ? record().first_endpoint() : record().gossip_endpoint(link.address);
+    }
+    [[nodiscard]] gossip::member_path path() const noexcept {
+        if (has_own_route()) return more->route->path;
+        return {.kind = path_kind, .where = path_kind == gossip::path_kind::direct ? endpoint() : ip_endpoint{}};
+    }
+
+    /// Call it once the record and the link are set.
+    void complete(std::vector<shared_bytes> sorted_entries, member_route const& route) {
+        path_kind = route.path.kind;
+        more = nullptr;
+        bool const is_implied = route == member_route{endpoint(), path()};
+        if (is_implied && sorted_entries.empty()) return;
+        more = std::make_shared<details const>(
+            details{std::move(sorted_entries), is_implied ? nullptr : std::make_shared<member_route const>(route)});
+    }
+
+    [[nodiscard]] friend bool operator==(snapshot_row const& left, snapshot_row const& right) noexcept {
+        return left.record_bytes == right.record_bytes && left.since == right.since && left.link == right.link &&
+               left.state == right.state && left.forced_out == right.forced_out && left.path_kind == right.path_kind &&
+               (left.more == right.more || (std::ranges::equal(left.entries(), right.entries()) &&
+                                            left.endpoint() == right.endpoint() && left.path() == right.path()));
+    }
 };
 
 } // namespace membership

@@ -89,8 +89,8 @@ private:
             std::size_t const position = positions.try_emplace(member.id(), members.size()).first->second;
             members.resize(positions.size());
             times.resize(positions.size());
-            members[position] = copy_member(member, row.link.path, now);
-            times[position] = {row.since, row.link.heard};
+            members[position] = copy_member(member, row.path(), now);
+            times[position] = {row.since, member.last_heard(now).value_or(never)};
         }
         void remove(node_id const& id) {
             std::size_t const position = positions.at(id);

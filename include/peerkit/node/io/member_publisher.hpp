@@ -65,10 +65,11 @@ public:
     /// For readers on the executor. A small cluster's links are polled for each of them, since that costs less than a
     /// microsecond, and a large one's only as often as for other readers.
     [[nodiscard]] gossip::member_snapshot const& current(gossip::snapshot_scope scope) {
-        bool const is_due = node_.logic().engine().known_count() <= 128 || node_.now() >= read_at_ + poll_period;
+        bool const is_due = node_.logic().engine().known_count() <= 128 || node_.now() >= read_at_ + poll_period ||
+                            (scope == gossip::snapshot_scope::dns && !latest_.index().has_optional_terms());
         if (scope == gossip::snapshot_scope::members || !is_due) return update(gossip::snapshot_scope::members);
         read_at_ = node_.now();
-        return update(gossip::snapshot_scope::links);
+        return update(scope);
     }
     void stop() { timer_.cancel(); }
 
