@@ -75,6 +75,8 @@ public:
     [[nodiscard]] PEERKIT_DECL slot find(short_id key) const noexcept;
     [[nodiscard]] PEERKIT_DECL postings find(term wanted, fitness best = fitness::stable,
                                              fitness worst = fitness::left) const noexcept;
+    /// Returns the members of one fitness whose id begins like this one.
+    [[nodiscard]] PEERKIT_DECL postings find(short_id key, fitness level) const noexcept;
     /// Returns the slots of all members that may match a query, in ascending order. Returns nothing if the index
     /// excludes so few that a scan is faster.
     [[nodiscard]] PEERKIT_DECL std::optional<std::vector<slot>> candidates(gossip::member_query const& query) const;

@@ -63,12 +63,16 @@ PEERKIT_DECL std::vector<member_index::posting> member_index::postings_of(slot a
         for (auto dot = name.find('.'); dot != std::string_view::npos; dot = name.find('.', dot + 1))
             add(parent(name.substr(dot + 1)), level);
     };
+    auto const add_address = [&](ip_address const& address) {
+        add(term::address(address), level);
+        if (address.family() == ip_family::v4 || !address.is_link_local()) add(term::family(address.family()), level);
+    };
     add(term::id(), fitness::stable);
     add(term::any(), level);
     add(term::name(record.name()), level);
     add_parents(record.name(), term::name_parent);
-    add(term::address(row.link.endpoint.address), level);
-    for (typed_address const& announced : record.addresses()) add(term::address(announced.address), level);
+    add_address(row.link.endpoint.address);
+    for (typed_address const& announced : record.addresses()) add_address(announced.address);
     for (std::string_view const role : record.roles()) add(term::role(role), level);
     for (std::string_view const capability : record.capabilities()) add(term::capability(capability), level);
     for (wire::label_view const& label : record.labels()) add(term::label(label.key, label.value), level);
@@ -123,6 +127,12 @@ PEERKIT_DECL slot member_index::find(short_id key) const noexcept {
 PEERKIT_DECL member_index::postings member_index::find(term wanted, fitness best, fitness worst) const noexcept {
     return {terms_, terms_.rank([first = wanted.with(best)](posting const& listed) { return listed.key < first; }),
             terms_.rank([last = wanted.with(worst)](posting const& listed) { return listed.key <= last; })};
+}
+
+PEERKIT_DECL member_index::postings member_index::find(short_id key, fitness level) const noexcept {
+    posting const first{term::any().with(level), detail::id_bits(key), 0}, last{first.key, first.id_bits, no_slot};
+    return {terms_, terms_.rank([&](posting const& listed) { return listed < first; }),
+            terms_.rank([&](posting const& listed) { return listed < last; })};
 }
 
 PEERKIT_DECL member_index::rank_range member_index::find_entries(std::string_view text, bool is_prefix) const noexcept {

@@ -48,6 +48,10 @@ public:
     }
     /// The members that announce this address, or are reached there.
     [[nodiscard]] static term address(ip_address const& of) noexcept { return hashed('a', as_text(of.bytes())); }
+    /// The members with such an address in this family, not counting link-local IPv6 addresses.
+    [[nodiscard]] static constexpr term family(ip_family of) noexcept {
+        return hashed('f', of == ip_family::v4 ? "4" : "6");
+    }
 
     /// Returns the sort key of the members that have this term and this fitness.
     [[nodiscard]] constexpr std::uint32_t with(fitness level) const noexcept {
