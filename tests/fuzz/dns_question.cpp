@@ -2,6 +2,8 @@
 // Fuzzes the answers to DNS questions: each is a valid answer to its question, within its limit.
 #include <peerkit/node/dns_zone.hpp>
 
+#include <support/dns_members.hpp>
+
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -29,17 +31,17 @@ std::size_t allowed_size(byte_view question) {
 }
 
 node::dns_zone small_zone() {
-    std::vector<node::dns_member> members;
+    std::vector<peerkit_test::dns_member> members;
     for (char const* const name : {"a", "A", "b.c", "d/e", "f..g", "node", "h", "i", "j", "k", "l", "m"}) {
-        node::dns_member& made = members.emplace_back();
+        peerkit_test::dns_member& made = members.emplace_back();
         auto const number = static_cast<std::uint8_t>(members.size());
-        made.id.bytes[0] = std::byte{number};
+        made.number = static_cast<std::uint16_t>(number << 8U);
         made.state = static_cast<membership::member_state>(number > 9 ? number - 9 : 0);
         made.address = ip_address::v4(10, 0, 0, number);
         made.about = {.name = name, .roles = {"r"}, .labels = {{"zone", "z"}}, .services = {{"s", 80}, {"t.s", 0}}};
     }
     auto zone = node::dns_zone::make({.domain = "p"}, 1);
-    zone->set_members(std::move(members));
+    zone->set_members(peerkit_test::snapshot_of(members));
     return std::move(*zone);
 }
 

@@ -66,5 +66,6 @@ endforeach()
 add_dependencies(tests_openapi integration_registry_signer)
 
 peerkit_add_program(dns_instances COMPONENTS peerkit SOURCES harness/dns_instances.cpp)
+target_include_directories(dns_instances PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 set_target_properties(dns_instances PROPERTIES EXCLUDE_FROM_ALL ON)
 add_dependencies(tests_servers dns_instances)

@@ -14,7 +14,6 @@
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/detail/tasks.hpp>
 #include <peerkit/io/interfaces.hpp>
-#include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/node/dns_zone.hpp>
 
@@ -59,8 +58,8 @@ struct dns_options {
 };
 
 /// Answers DNS questions about a node's cluster over UDP and TCP, such as `web.service.peerkit` and `db1.node.peerkit`.
-/// `node::dns_zone` lists the names. Answers have only services for which `is_usable` holds. They follow the events of
-/// the node within 0.1 seconds, and changes of its own services within one second.
+/// `node::dns_zone` lists the names. Answers have only services for which `is_usable` holds. Each query reads the
+/// node's current snapshot, so it reflects every change that an event has reported.
 ///
 /// Call all functions on the executor. `run()` of the `io_context` does not return before `stop`.
 /// @par Example
@@ -109,7 +108,6 @@ public:
     /// members.
     void serve(node_base& of) {
         state_->node = of.ref();
-        state_->events = of.add_event_handler([on = state_.get()](gossip::event const&) { on->changed = true; });
         state_->began = clock::now();
         for (auto const& [address, one] : state_->listeners) state_->begin(one);
         state_->follow_interfaces();
@@ -118,7 +116,6 @@ public:
     /// Closes all connections immediately and stops listening.
     void stop() noexcept {
         state_->node.reset();
-        state_->events.reset();
         state_->stopping->stop();
         state_->retry.cancel();
         for (auto const& [address, one] : state_->listeners) one->close();
@@ -235,24 +232,15 @@ private:
                                [](std::exception_ptr const&) {});
         }
 
-        /// Copies the members again if they may have changed. That costs much more than an answer, so it has a limit.
-        void refresh() {
-            auto const now = clock::now();
-            if (copied && now - *copied < std::chrono::milliseconds{changed ? 100 : 1000}) return;
-            std::vector<peerkit::node::dns_member> all;
-            node_ref const source = node.value_or(node_ref{});
-            for (member_info& m : source ? source->members() : std::vector<member_info>{}) {
-                for (service& s : m.about.services) {
-                    if (!is_usable(*source, m, s)) s.health = service_health::critical;
-                }
-                auto const round_trip = m.is_self ? std::optional{duration::zero()} : m.round_trip;
-                all.push_back({m.id, m.state, m.endpoint.address, round_trip, std::move(m.about),
-                               m.impairment != gossip::impairment::none});
-            }
-            bool const complete = source && (all.size() > 1 || now - began > std::chrono::seconds{10});
-            zone.set_members(std::move(all), complete);
-            copied = now;
-            changed = false;
+        byte_view answer(byte_view question, peerkit::node::dns_transport transport, byte_span out,
+                         peerkit::node::dns_client const& client) {
+            using enum gossip::snapshot_scope;
+            bool const has_node = node && *node, needs_rtts = options.zone.order == peerkit::node::dns_order::nearest;
+            auto snapshot =
+                has_node ? (*node)->current_snapshot(needs_rtts ? links : members) : gossip::member_snapshot{};
+            bool const complete = has_node && (clock::now() - began > std::chrono::seconds{10} || snapshot.size() > 1);
+            zone.set_members(std::move(snapshot), complete);
+            return zone.answer(question, transport, out, client);
         }
 
         // ---- UDP ----
@@ -275,10 +263,8 @@ private:
             peerkit::node::dns_client const client{from_asio(at.sender).address, at.ports.local().address};
             bool const counts = !client.from.is_loopback();
             bool const limited = counts && large_sent >= options.large_answers;
-            refresh();
-            byte_view const made =
-                zone.answer(byte_view{at.question}.first(size), peerkit::node::dns_transport::datagram,
-                            byte_span{room}.first(limited ? size : room.size()), client);
+            byte_view const made = answer(byte_view{at.question}.first(size), peerkit::node::dns_transport::datagram,
+                                          byte_span{room}.first(limited ? size : room.size()), client);
             if (counts && made.size() > size) large_sent += (made.size() + counted_size - 1) / counted_size;
             asio::error_code ignored; // the client asks again
             if (!made.empty())
@@ -343,8 +329,7 @@ private:
             asio::async_read(one->socket, asio::buffer(one->message), then(one, &state::write_answer));
         }
         void write_answer(std::shared_ptr<connection> const& one) {
-            refresh();
-            byte_view const made = zone.answer(one->message, peerkit::node::dns_transport::stream, room, one->client);
+            byte_view const made = answer(one->message, peerkit::node::dns_transport::stream, room, one->client);
             if (made.empty()) return end(one);
             one->message.resize(2 + made.size());
             store_big(one->message.data(), static_cast<std::uint16_t>(made.size()));
@@ -362,9 +347,6 @@ private:
         std::shared_ptr<stop_state> stopping = std::make_shared<stop_state>();
         clock::time_point began{};
         std::optional<node_ref> node; ///< none before `serve` and after `stop`
-        event_listener events;
-        bool changed = false; ///< there was an event since the members were copied
-        std::optional<clock::time_point> copied;
         std::array<std::byte, wire::dns_message_limit> room{};
         clock::time_point second{}; ///< since when `large_sent` counts
         std::size_t large_sent = 0;

@@ -13,6 +13,7 @@
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/service_check.hpp>
 #include <peerkit/net/subscription.hpp>
+#include <peerkit/services/detail/usable_service.hpp>
 #include <peerkit/services/io/check_schedule.hpp>
 
 #include <algorithm>
@@ -42,7 +43,7 @@ struct ttl_report {
 };
 
 /// Begins the key of the entry in which a node announces why a service is not passing. The name of the service follows.
-inline constexpr std::string_view health_reason_prefix = "peerkit/health/";
+inline constexpr std::string_view health_reason_prefix = peerkit::node::detail::health_reason_prefix;
 /// Returns the key of that entry for one service.
 [[nodiscard]] inline std::string health_reason_key(std::string_view service) {
     return std::string{health_reason_prefix}.append(service);

@@ -5,13 +5,12 @@
 
 #include <peerkit/core/address_class.hpp>
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/rng.hpp>
+#include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/services/detail/dns_addresses.hpp>
-#include <peerkit/services/detail/dns_member.hpp>
+#include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/services/detail/dns_names.hpp>
+#include <peerkit/services/detail/dns_picker.hpp>
 #include <peerkit/wire/detail/dns_message.hpp>
 #include <peerkit/wire/detail/dns_name.hpp>
 #include <peerkit/wire/detail/dns_writer.hpp>
@@ -20,9 +19,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
-#include <map>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -57,12 +54,18 @@ enum class dns_transport : std::uint8_t {
     stream,   ///< TCP: up to 65,535 bytes
 };
 
+/// The source and destination of a DNS query. Either may be unknown.
+struct dns_client {
+    ip_address from{};   ///< the client's address
+    ip_address called{}; ///< the local address that received the query
+};
+
 /// Answers A, AAAA and SRV queries for the following names, which are case-insensitive.
 ///
 /// | Name | Members |
 /// |---|---|
 /// | `NAME.node.DOMAIN` | with this name or short id |
-/// | `SERVICE.service.DOMAIN`, `_SERVICE._tcp.DOMAIN` | with this service, unless it is critical |
+/// | `SERVICE.service.DOMAIN`, `_SERVICE._tcp.DOMAIN` | with this service, if `net::is_usable` holds |
 /// | `ROLE.SERVICE.service.DOMAIN`, `_SERVICE._ROLE.DOMAIN` | those with this role |
 /// | `VALUE.KEY.SERVICE.service.DOMAIN` | those with this label |
 /// | any of these with `ZONE` or `ZONE.dc` before `DOMAIN` | those whose label `zone` has this value |
@@ -76,10 +79,13 @@ enum class dns_transport : std::uint8_t {
 /// is not a recursive resolver. A response that does not fit has the TC flag and keeps the members with the lowest ids,
 /// so every node returns the same subset every time. Not thread safe. `net::dns_server` adds the sockets.
 ///
+/// A query reads only about as many members as its response holds. If the snapshot's index cannot narrow it down, such
+/// as for the nearest few of many instances, the first such query after each change reads all candidates.
+///
 /// @par Example
 /// @code
 /// auto zone = peerkit::node::dns_zone::make({.domain = "lab.internal"}, 7).value();
-/// zone.set_members({{.address = ip_address::v4(192, 0, 2, 7), .about = {.name = "db1"}}});
+/// zone.set_members(node.snapshot());
 /// std::array<std::byte, 1232> buffer{};
 /// send(zone.answer(bytes, peerkit::node::dns_transport::datagram, buffer));
 /// @endcode
@@ -91,13 +97,16 @@ public:
     /// domain of more than 178 characters; `core_error::out_of_range` (the field names the option)
     [[nodiscard]] PEERKIT_DECL static result<dns_zone> make(dns_zone_options options, std::uint64_t seed);
 
-    /// Replaces the member list. Include the members that are dead or have left.
+    /// Replaces the members. Takes constant time, so it can precede every `answer`.
     /// @param complete false until the node has joined; unknown names then get SERVFAIL, which is not cached
-    PEERKIT_DECL void set_members(std::vector<dns_member> members, bool complete = true);
+    void set_members(gossip::member_snapshot members, bool complete = true) noexcept {
+        picker_.set_members(std::move(members));
+        complete_ = complete;
+    }
 
     /// Sets this machine's subnets, as `net::own_subnets` lists them. An announced address is then returned only if it
     /// is in one of them, or if this machine or the client is on the same overlay network or on the internet.
-    void set_subnets(std::vector<ip_prefix> own) { addresses_.set_subnets(std::move(own)); }
+    void set_subnets(std::vector<ip_prefix> own) { picker_.set_subnets(std::move(own)); }
 
     /// Writes the response to a query into `out`, truncating it to fit. With `client`, it prefers addresses in the
     /// client's subnet, and gives loopback addresses only to a client on loopback.
@@ -106,8 +115,6 @@ public:
                                                 dns_client const& client = {});
 
 private:
-    using instance_list = std::vector<detail::dns_instance>;
-
     enum class rcode : std::uint8_t {
         ok = 0,
         format_error = 1,
@@ -145,7 +152,8 @@ private:
 
     dns_zone(dns_zone_options options, wire::dns_name const& domain, std::uint64_t seed)
         : options_{std::move(options)}, domain_{domain},
-          name_server_{wire::dns_name::join("ns", domain).value_or(domain)}, rng_{seed} {}
+          name_server_{wire::dns_name::join("ns", domain).value_or(domain)},
+          node_suffix_{".node." + domain.to_string()}, picker_{options_.order == dns_order::nearest, seed} {}
 
     // ---- Messages --------------------------------------------------------------------------------------------------
 
@@ -160,13 +168,12 @@ private:
 
     // ---- Members ---------------------------------------------------------------------------------------------------
 
-    /// Returns the members at an address, for a PTR query.
-    [[nodiscard]] PEERKIT_DECL instance_list members_at(ip_address const& address, dns_client const& client) const;
-    /// Keeps the stable instances, or else the impaired ones, or else the suspected ones.
-    PEERKIT_DECL static void keep_healthiest(instance_list& instances);
-    PEERKIT_DECL void order_instances(std::span<detail::dns_instance> instances);
+    /// Returns the members that a PTR query asks for: all of them, or more than fit into `max_bytes`.
+    [[nodiscard]] PEERKIT_DECL detail::dns_instances members_at(wire::dns_question const& question,
+                                                                detail::dns_labels labels, dns_client const& client,
+                                                                std::size_t max_bytes);
     /// Returns `NAME.node.DOMAIN`, using the short id if the member's name is ambiguous or not a valid host name.
-    [[nodiscard]] PEERKIT_DECL wire::dns_name target_of(dns_member const& member) const;
+    [[nodiscard]] PEERKIT_DECL wire::dns_name target_of(membership::snapshot_row const& member) const;
 
     // ---- Records: each function returns false if it had to truncate -----------------------------------------------
 
@@ -175,12 +182,12 @@ private:
         return {name, static_cast<std::uint32_t>(options_.time_to_live.count()), section};
     }
     /// @param apex the domain, or the subdomain that the name is in
-    [[nodiscard]] PEERKIT_DECL bool write_records(response_builder& response, instance_list instances,
+    [[nodiscard]] PEERKIT_DECL bool write_records(response_builder& response, detail::dns_filter const& filter,
                                                   wire::dns_name_view apex);
     [[nodiscard]] PEERKIT_DECL bool write_addresses(response_builder& response, ip_family family,
-                                                    instance_list const& instances);
-    [[nodiscard]] PEERKIT_DECL bool write_srv(response_builder& response, instance_list instances);
-    [[nodiscard]] PEERKIT_DECL bool write_ptr(response_builder& response, instance_list const& instances) const;
+                                                    detail::dns_filter const& filter);
+    [[nodiscard]] PEERKIT_DECL bool write_srv(response_builder& response, detail::dns_filter const& filter);
+    [[nodiscard]] PEERKIT_DECL bool write_ptr(response_builder& response, detail::dns_instances const& instances) const;
     [[nodiscard]] PEERKIT_DECL bool write_ns(response_builder& response) const;
     /// The SOA record sets the negative caching TTL (RFC 2308). Its other timers are unused: there are no secondaries.
     [[nodiscard]] PEERKIT_DECL bool write_soa(response_builder& response, wire::dns_name_view apex,
@@ -189,11 +196,9 @@ private:
     dns_zone_options options_;
     wire::dns_name domain_;
     wire::dns_name name_server_; ///< resolves to the address that received the query
-    seeded_rng rng_;
-    std::vector<dns_member> members_; ///< sorted by id
-    detail::dns_addresses addresses_;
+    std::string node_suffix_;
+    detail::dns_picker picker_;
     bool complete_ = true;
-    std::map<std::string, unsigned> name_counts_; ///< live members per lower-case name
 };
 
 } // namespace node

@@ -8,5 +8,6 @@
 #include <peerkit/registry_server/detail/pending_writes.ipp>
 #include <peerkit/registry_server/detail/replica.ipp>
 #include <peerkit/services/detail/dns_names.ipp>
+#include <peerkit/services/detail/dns_picker.ipp>
 #include <peerkit/services/detail/dns_zone.ipp>
 #include <peerkit/store/detail/state_directory.ipp>

@@ -4,6 +4,8 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/node/dns_zone.hpp>
 
+#include <support/dns_members.hpp>
+
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
@@ -29,9 +31,9 @@ using asio::ip::tcp;
 using asio::ip::udp;
 
 node::dns_zone zone_with(unsigned long count) {
-    std::vector<node::dns_member> members(count);
-    for (std::uint16_t number = 0; node::dns_member & one : members) {
-        store_big(one.id.bytes.data(), number);
+    std::vector<peerkit_test::dns_member> members(count);
+    for (std::uint16_t number = 0; peerkit_test::dns_member & one : members) {
+        one.number = static_cast<std::uint16_t>(number + 1);
         one.address =
             ip_address::v4(10, 7, static_cast<std::uint8_t>(number / 250), static_cast<std::uint8_t>(number % 250 + 1));
         one.about = {.name = "web" + std::to_string(number++), .services = {{"web", 8080}}};
@@ -39,7 +41,7 @@ node::dns_zone zone_with(unsigned long count) {
     auto zone =
         node::dns_zone::make({.time_to_live = std::chrono::seconds{1}, .most_addresses = node::all_addresses}, 1)
             .value();
-    zone.set_members(std::move(members));
+    zone.set_members(peerkit_test::snapshot_of(members));
     return zone;
 }
 

@@ -4,6 +4,8 @@
 
 #include "unit/net/nodes.hpp"
 
+#include <peerkit/net/health_checks.hpp>
+
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/ip/udp.hpp>
@@ -96,6 +98,14 @@ TEST_CASE("DNS answers follow the health of services and the death of members") 
     CHECK(eventually(s.loop, [&] { return s.instances() == 0; }));
     REQUIRE(s.a.edit([](peerkit::description& self) { self.services = {{"web", 80}}; }));
     CHECK(eventually(s.loop, [&] { return s.instances() == 1; }));
+}
+
+TEST_CASE("the very next DNS answer has a change of the node's own services, and honours a pending check") {
+    cluster_with_dns s;
+    REQUIRE(s.a.edit([](peerkit::description& self) { self.services = {{"web", 80}}; }));
+    CHECK(s.instances() == 3);
+    REQUIRE(s.a.put(peerkit::net::health_reason_key("web"), peerkit::as_bytes("not checked yet")));
+    CHECK(s.instances() == 2);
 }
 
 TEST_CASE("a DNS connection takes several questions, also if they are sent together") {

@@ -2,112 +2,44 @@
 // Tests of the responses to DNS queries.
 #include <peerkit/node/dns_zone.hpp>
 
+#include <support/dns_queries.hpp>
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <optional>
+#include <cstdlib>
+#include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 using namespace peerkit;
 using namespace std::chrono_literals;
 using membership::member_state;
-using node::dns_transport;
-using wire::dns_type;
+using peerkit_test::dns_member;
+using peerkit_test::snapshot_of;
 
 namespace {
 
-using texts = std::vector<std::string>;
-constexpr unsigned format_error = 1, server_failure = 2, no_such_name = 3, not_implemented = 4, refused = 5;
+using namespace peerkit_test::dns_queries;
 
-node::dns_member web_server(std::string name, unsigned number) {
-    node::dns_member member;
-    member.id.bytes[0] = static_cast<std::byte>(number >> 8U);
-    member.id.bytes[1] = static_cast<std::byte>(number);
+dns_member web_server(std::string name, unsigned number) {
+    dns_member member;
+    member.number = static_cast<std::uint16_t>(number);
     member.address = ip_address::v4(10, 0, static_cast<std::uint8_t>(number >> 8U), static_cast<std::uint8_t>(number));
     member.about.name = std::move(name);
     member.about.services = {{.name = "web", .port = 8080}};
     return member;
 }
 
-std::vector<node::dns_member> web_servers(unsigned count) {
-    std::vector<node::dns_member> all;
+std::vector<dns_member> web_servers(unsigned count) {
+    std::vector<dns_member> all;
     for (unsigned i = 1; i <= count; ++i) all.push_back(web_server("lab" + std::to_string(i), i));
     return all;
 }
-
-struct question {
-    std::string name;
-    dns_type type = dns_type::a;
-    std::uint16_t edns_size = 0; ///< 0: without EDNS
-    std::uint32_t edns_version = 0;
-    std::uint16_t flags = wire::dns_header::recursion_desired_bit;
-
-    [[nodiscard]] std::vector<std::byte> bytes() const {
-        std::array<std::byte, 512> buffer{};
-        wire::dns_writer out{buffer, {0x1234, flags}};
-        REQUIRE(out.question(wire::dns_name::parse(name).value(), type));
-        wire::dns_record_head const edns{{}, edns_version << 16U, wire::dns_section::additional, edns_size};
-        if (edns_size != 0) REQUIRE(out.raw(edns, dns_type{41}, {}));
-        return {out.written().begin(), out.written().end()};
-    }
-};
-
-struct reply {
-    wire::dns_header header;
-    std::size_t size = 0;
-    std::string name; ///< in the question
-    std::string soa_name;
-    texts answers, additional; ///< "10.0.0.1", "lab1.node.peerkit:8080"
-    std::vector<std::uint16_t> priorities;
-    std::optional<std::uint32_t> time_to_live, soa_time_to_live, edns_flags;
-
-    [[nodiscard]] texts sorted() const {
-        texts all = answers;
-        std::sort(all.begin(), all.end());
-        return all;
-    }
-};
-
-struct zone_with {
-    explicit zone_with(std::vector<node::dns_member> members, node::dns_zone_options options = {})
-        : zone{node::dns_zone::make(std::move(options), 1).value()} {
-        zone.set_members(std::move(members));
-    }
-
-    reply send(byte_view message, dns_transport over = dns_transport::datagram, std::size_t buffer_size = 65535) {
-        std::vector<std::byte> buffer(buffer_size);
-        auto const parsed = wire::dns_message_view::parse(zone.answer(message, over, buffer, client));
-        REQUIRE(parsed);
-        reply response;
-        response.header = parsed->header();
-        response.size = parsed->bytes().size();
-        if (wire::dns_question first; parsed->questions().next(first)) response.name = first.name.to_string();
-        auto records = parsed->records();
-        for (wire::dns_record record; records.next(record);) {
-            texts& to = record.section == wire::dns_section::answer ? response.answers : response.additional;
-            if (record.type == dns_type{41}) response.edns_flags = record.time_to_live;
-            if (record.type == dns_type{6}) response.soa_time_to_live = record.time_to_live;
-            if (record.section == wire::dns_section::answer) response.time_to_live = record.time_to_live;
-            if (record.address()) to.push_back(record.address().to_string());
-            if (record.type == dns_type{6}) response.soa_name = record.name.to_string();
-            if (auto const target = record.target(); target && !record.service()) to.push_back(target->to_string());
-            if (auto const service = record.service()) {
-                to.push_back(service->target.to_string() + ":" + std::to_string(service->port));
-                response.priorities.push_back(service->priority);
-            }
-        }
-        return response;
-    }
-    reply ask(question const& query, dns_transport over = dns_transport::datagram) { return send(query.bytes(), over); }
-    texts addresses(std::string name) { return ask({std::move(name)}).sorted(); }
-
-    node::dns_zone zone;
-    node::dns_client client{};
-};
 
 } // namespace
 
@@ -122,6 +54,14 @@ TEST_CASE("a service resolves to the live members on which it is not critical") 
     CHECK(response.sorted() == texts{"10.0.0.1", "10.0.0.2"});
     CHECK(response.header == wire::dns_header{0x1234, 0x8580});
     CHECK(response.time_to_live == 5U);
+}
+
+TEST_CASE("a service that waits for its first check is left out") {
+    auto members = web_servers(3);
+    members[0].entry_key = members[1].entry_key = "peerkit/health/web";
+    members[1].about.services[0].health = service_health::warning;
+    members[2].entry_key = "peerkit/health/sql";
+    CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.2", "10.0.0.3"});
 }
 
 TEST_CASE("suspected members are returned only if no member is alive") {
@@ -215,8 +155,8 @@ TEST_CASE("only unknown names get NXDOMAIN, and negative responses carry a TTL")
 }
 
 TEST_CASE("a node that has not joined yet returns SERVFAIL instead of NXDOMAIN") {
-    zone_with zone{{}};
-    zone.zone.set_members(web_servers(1), false);
+    zone_with zone{web_servers(0)};
+    zone.zone.set_members(snapshot_of(web_servers(1)), false);
     CHECK(zone.ask({"sql.service.peerkit"}).header.code() == server_failure);
     CHECK(zone.addresses("web.service.peerkit") == texts{"10.0.0.1"});
 }
@@ -231,6 +171,54 @@ TEST_CASE("answers have at most eight addresses, and every member comes first so
         first.insert(response.answers[0]);
     }
     CHECK(first.size() == 12);
+}
+
+TEST_CASE("every address is returned equally often, however many members share it") {
+    // The first cluster is sampled. In the second, sampling rarely succeeds, so its addresses are listed and cached.
+    for (unsigned const count : {80U, 2000U}) {
+        auto members = web_servers(count);
+        for (unsigned i = 40; i < count; ++i) members[i].address = members[0].address;
+        zone_with zone{members};
+        std::map<std::string, int> times;
+        for (int i = 0; i < 2000; ++i) {
+            for (std::string const& address : zone.ask({"web.service.peerkit"}).answers) ++times[address];
+        }
+        CHECK(times.size() == 40);
+        for (auto const& [address, returned] : times) CHECK(std::abs(returned - 2000 * 8 / 40) < 80);
+    }
+}
+
+TEST_CASE("a cached answer does not outlast a change of the members or subnets, or reach another kind of client") {
+    auto members = web_servers(200);
+    for (dns_member& member : members) {
+        member.address = ip_address::v4(10, 1, 0, 7);
+        member.about.addresses = {{ip_address::v4(10, 2, 0, 7)}};
+    }
+    zone_with zone{members};
+    ip_prefix const first = ip_prefix::parse("10.1.0.0/24").value(), second = ip_prefix::parse("10.2.0.0/24").value();
+    zone.zone.set_subnets({first, second});
+    zone.client.from = ip_address::v4(10, 2, 0, 9);
+    CHECK(zone.addresses("web.service.peerkit") == texts{"10.2.0.7"});
+    zone.client.from = ip_address::v4(10, 1, 0, 9);
+    CHECK(zone.addresses("web.service.peerkit") == texts{"10.1.0.7"});
+    zone.zone.set_subnets({second, first});
+    CHECK(zone.addresses("web.service.peerkit") == texts{"10.1.0.7"});
+    members.back().address = ip_address::v4(10, 1, 0, 8);
+    zone.zone.set_members(snapshot_of(members));
+    CHECK(zone.addresses("web.service.peerkit") == texts{"10.1.0.7", "10.1.0.8"});
+}
+
+TEST_CASE("names whose index terms collide are told apart") {
+    std::map<std::uint32_t, std::string> names;
+    std::string name, twin;
+    for (unsigned i = 0; twin.empty(); ++i) {
+        name = "n" + std::to_string(i);
+        twin = std::exchange(names[membership::term::name(name).with({})], name);
+    }
+    CHECK(zone_with{{web_server(name, 1)}}.ask({twin + ".node.peerkit"}).header.code() == no_such_name);
+    zone_with both{{web_server(name, 1), web_server(twin, 2)}};
+    CHECK(both.ask({twin + ".node.peerkit", dns_type::srv}).answers ==
+          texts{twin + ".node.peerkit:" + std::to_string(default_gossip_port)});
 }
 
 TEST_CASE("nearest-first order sorts by RTT and assigns increasing SRV priorities") {

@@ -5,9 +5,11 @@
 
 #include <peerkit/core/address_class.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/services/detail/dns_member.hpp>
+#include <peerkit/gossip/members/snapshot_row.hpp>
 
+#include <algorithm>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -23,25 +25,40 @@ public:
 
     /// Prefers an address in the client's subnet, then the address at which this node reaches the member, then one in
     /// a network that this machine or the client belongs to. Returns an empty address if none qualifies.
-    [[nodiscard]] ip_address select(dns_member const& member, ip_family family,
+    [[nodiscard]] ip_address select(membership::snapshot_row const& member, ip_family family,
                                     ip_address const& client) const noexcept {
-        auto const is_eligible = [&](ip_address const& address) {
-            // DNS cannot name the interface that a link-local IPv6 address needs.
-            if (address.family() != family || (family == ip_family::v6 && address.is_link_local())) return false;
-            return !address.is_loopback() || !client || client.is_loopback();
-        };
-        if (is_eligible(member.address) && share_subnet(member.address, client)) return member.address;
-        for (typed_address const& announced : member.about.addresses) {
-            if (is_eligible(announced.address) && share_subnet(announced.address, client)) return announced.address;
+        auto const is_eligible = [&](ip_address const& address) { return can_return(address, family, client); };
+        ip_address const& reached = member.link.endpoint.address;
+        if (share_subnet(client, client)) {
+            if (is_eligible(reached) && share_subnet(reached, client)) return reached;
+            for (typed_address const& announced : member.record().addresses()) {
+                if (is_eligible(announced.address) && share_subnet(announced.address, client)) return announced.address;
+            }
         }
-        if (is_eligible(member.address)) return member.address;
-        for (typed_address const& announced : member.about.addresses) {
+        if (is_eligible(reached)) return reached;
+        for (typed_address const& announced : member.record().addresses()) {
             // A remote member's loopback address would lead the client back to itself.
             bool const is_usable =
-                announced.address.is_loopback() ? member.address.is_loopback() : is_reachable(announced, client);
+                announced.address.is_loopback() ? reached.is_loopback() : is_reachable(announced, client);
             if (is_eligible(announced.address) && is_usable) return announced.address;
         }
         return {};
+    }
+
+    /// Returns whether an address may appear in a response to this client at all.
+    [[nodiscard]] static bool can_return(ip_address const& address, ip_family family,
+                                         ip_address const& client) noexcept {
+        // DNS cannot name the interface that a link-local IPv6 address needs.
+        if (address.family() != family || (family == ip_family::v6 && address.is_link_local())) return false;
+        return !address.is_loopback() || !client || client.is_loopback();
+    }
+
+    /// Appends all that `select` needs to know about a client: clients with the same text get the same addresses.
+    void describe_client(ip_address const& client, std::string& out) const {
+        out +=
+            {static_cast<char>(client.family()), static_cast<char>(kind_of(client)), client.is_loopback() ? '1' : '0'};
+        if (!subnets_) return;
+        for (ip_prefix const& subnet : *subnets_) out += subnet.contains(client) ? '1' : '0';
     }
 
 private:

@@ -5,13 +5,12 @@
 
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/services/detail/dns_member.hpp>
+#include <peerkit/gossip/members/member_index.hpp>
+#include <peerkit/services/detail/dns_filter.hpp>
 
 #include <cstddef>
-#include <cstdint>
 #include <span>
 #include <string_view>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace node::detail {
@@ -19,16 +18,10 @@ namespace node::detail {
 /// The labels of a name, from left to right.
 using dns_labels = std::span<std::string_view const>;
 
-/// A selected member, with its service port or gossip port.
-struct dns_instance {
-    dns_member const* member = nullptr;
-    std::uint16_t port = 0;
-};
-
 /// The result of resolving a name.
 struct dns_selection {
     bool exists = true; ///< false means NXDOMAIN; true for an empty non-terminal
-    std::vector<dns_instance> instances{};
+    dns_filter filter{};
     /// How many labels at the end of the name form its subdomain: 1 for `service`, 2 for `service.ZONE`; 0 for none.
     std::size_t subdomain = 0;
 };
@@ -37,10 +30,10 @@ struct dns_selection {
 class dns_names {
 public:
     /// Both arguments must outlive this object.
-    dns_names(std::span<dns_member const> members, std::string_view zone_label) noexcept
+    dns_names(membership::member_index const& members, std::string_view zone_label) noexcept
         : members_{members}, zone_label_{zone_label} {}
 
-    /// Selects members in any state, but skips critical services.
+    /// A name exists if a member in any state has it, even with a critical service.
     /// @param name without the domain
     [[nodiscard]] PEERKIT_DECL dns_selection select(dns_labels name) const;
 
@@ -57,7 +50,7 @@ private:
     /// @param name ends with `_PROTOCOL` or `_ROLE`, as in RFC 2782
     [[nodiscard]] PEERKIT_DECL dns_selection select_rfc2782(dns_labels name) const;
 
-    std::span<dns_member const> members_;
+    membership::member_index const& members_;
     std::string_view zone_label_;
 };
 

@@ -6,7 +6,13 @@
 #include <peerkit/services/detail/dns_names.hpp>
 #include <peerkit/wire/detail/dns_name.hpp>
 
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace node::detail {
@@ -36,21 +42,32 @@ namespace dns_syntax {
     return wire::same_label(label, "node") || wire::same_label(label, "service");
 }
 
-[[nodiscard]] inline bool has_label(dns_member const& member, std::string_view key, std::string_view value) noexcept {
-    return std::any_of(member.about.labels.begin(), member.about.labels.end(), [&](label const& pair) {
-        return wire::same_label(pair.key, key) && wire::same_label(pair.value, value);
+[[nodiscard]] inline std::optional<short_id> parse_short_id(std::string_view text) noexcept {
+    std::uint64_t value = 0;
+    char const* const end = text.data() + text.size();
+    if (text.size() != 2 * sizeof value || std::from_chars(text.data(), end, value, 16).ptr != end) return std::nullopt;
+    return short_id{value};
+}
+
+/// Returns whether `has(record_view)` holds for a member with this term. Barring a hash collision, the first decides.
+template <typename F>
+[[nodiscard]] bool any_member(membership::member_index const& members, membership::term wanted, F const& has) {
+    auto const listed = members.find(wanted);
+    for (std::size_t i = 0; i < listed.size(); ++i) {
+        if (has(members[listed[i]].record())) return true;
+    }
+    return false;
+}
+
+/// The same, for `compare(name, text)` with the name of any of the member's services.
+template <typename F>
+[[nodiscard]] bool any_service(membership::member_index const& members, membership::term wanted, F const& compare,
+                               std::string_view text) {
+    return any_member(members, wanted, [&](wire::record_view record) {
+        auto const services = record.services();
+        return std::any_of(services.begin(), services.end(),
+                           [&](wire::service_view const& offered) { return compare(offered.name, text); });
     });
-}
-
-[[nodiscard]] inline bool has_role(dns_member const& member, std::string_view wanted) noexcept {
-    return std::any_of(member.about.roles.begin(), member.about.roles.end(),
-                       [&](std::string const& role) { return wire::same_label(role, wanted); });
-}
-
-/// @param conditions none, a role, or the value and the key of a label; roles and values may have dots
-[[nodiscard]] inline bool matches(dns_member const& member, dns_labels conditions) {
-    if (conditions.empty() || has_role(member, joined(conditions))) return true;
-    return conditions.size() > 1 && has_label(member, conditions.back(), joined(without_last(conditions)));
 }
 
 } // namespace dns_syntax
@@ -73,9 +90,7 @@ PEERKIT_DECL dns_selection dns_names::select(dns_labels name) const {
     } else {
         found = select_rfc2782(name);
     }
-    std::erase_if(found.instances, [&](dns_instance const& instance) {
-        return !zone.empty() && !dns_syntax::has_label(*instance.member, zone_label_, zone);
-    });
+    found.filter.zone = {zone_label_, zone};
     return found;
 }
 
@@ -104,43 +119,37 @@ PEERKIT_DECL std::string_view dns_names::take_zone(dns_labels& name) const {
 }
 
 PEERKIT_DECL bool dns_names::has_zone(std::string_view zone) const {
-    return std::any_of(members_.begin(), members_.end(),
-                       [&](dns_member const& member) { return dns_syntax::has_label(member, zone_label_, zone); });
+    return dns_syntax::any_member(members_, membership::term::label(zone_label_, zone),
+                                  [&](wire::record_view record) { return has_label(record, zone_label_, zone); });
 }
 
 PEERKIT_DECL dns_selection dns_names::select_nodes(dns_labels name) const {
+    using membership::term;
     if (name.empty()) return {};
-    std::string const wanted = dns_syntax::joined(name);
-    constexpr std::size_t id_digits = 16;
-    dns_selection found{.exists = false};
-    for (dns_member const& member : members_) {
-        bool const named = wire::same_label(member.about.name, wanted) ||
-                           (wanted.size() == id_digits && wire::same_label(to_string(member.id.short_id()), wanted));
-        if (named || dns_syntax::is_below(member.about.name, wanted)) found.exists = true;
-        if (named) found.instances.push_back({&member, member.about.gossip_port});
-    }
-    return found;
+    std::string wanted = dns_syntax::joined(name);
+    auto const id = dns_syntax::parse_short_id(wanted);
+    auto const is_named = [&](wire::record_view record) { return wire::same_label(record.name(), wanted); };
+    if ((id && members_.find(*id) != membership::no_slot) ||
+        dns_syntax::any_member(members_, term::name(wanted), is_named))
+        return {.filter = {.subject = dns_subject::node, .name = std::move(wanted), .id = id}};
+    auto const is_child = [&](wire::record_view record) { return dns_syntax::is_below(record.name(), wanted); };
+    return {.exists = dns_syntax::any_member(members_, term::name_parent(wanted), is_child)};
 }
 
 PEERKIT_DECL dns_selection dns_names::select_services(dns_labels name) const {
+    using membership::term;
     if (name.empty()) return {};
     // Service names may contain dots, so try the longest suffix first.
-    bool is_parent = false;
-    for (std::size_t conditions = 0; conditions < name.size(); ++conditions) {
-        std::string const wanted = dns_syntax::joined(name.subspan(conditions));
-        dns_selection found{.exists = false};
-        for (dns_member const& member : members_) {
-            for (service const& offered : member.about.services) {
-                is_parent = is_parent || (conditions == 0 && dns_syntax::is_below(offered.name, wanted));
-                if (!wire::same_label(offered.name, wanted)) continue;
-                found.exists = true;
-                if (offered.health != service_health::critical && dns_syntax::matches(member, name.first(conditions)))
-                    found.instances.push_back({&member, offered.port});
-            }
-        }
-        if (found.exists) return found;
+    for (std::size_t tag_labels = 0; tag_labels < name.size(); ++tag_labels) {
+        std::string wanted = dns_syntax::joined(name.subspan(tag_labels));
+        if (!dns_syntax::any_service(members_, term::service(wanted), wire::same_label, wanted)) continue;
+        return {.filter = {.subject = dns_subject::service,
+                           .name = std::move(wanted),
+                           .tag = dns_syntax::joined(name.first(tag_labels)),
+                           .tag_key = tag_labels > 1 ? name[tag_labels - 1] : std::string_view{}}};
     }
-    return {.exists = is_parent};
+    std::string const parent = dns_syntax::joined(name);
+    return {.exists = dns_syntax::any_service(members_, term::service_parent(parent), dns_syntax::is_below, parent)};
 }
 
 PEERKIT_DECL dns_selection dns_names::select_rfc2782(dns_labels name) const {
@@ -151,9 +160,10 @@ PEERKIT_DECL dns_selection dns_names::select_rfc2782(dns_labels name) const {
     dns_selection found = select_services(front);
     if (dns_syntax::is_protocol(last)) return found;
 
-    auto const has_role = [last](dns_member const& member) { return dns_syntax::has_role(member, last.substr(1)); };
-    if (std::none_of(members_.begin(), members_.end(), has_role)) return {.exists = false};
-    std::erase_if(found.instances, [&](dns_instance const& instance) { return !has_role(*instance.member); });
+    std::string_view const role = last.substr(1);
+    auto const is_in_role = [role](wire::record_view record) { return has_role(record, role); };
+    if (!dns_syntax::any_member(members_, membership::term::role(role), is_in_role)) return {.exists = false};
+    found.filter.role = role;
     return found;
 }
 

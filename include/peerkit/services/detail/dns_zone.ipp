@@ -7,8 +7,6 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
-#include <set>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -24,18 +22,6 @@ PEERKIT_DECL result<dns_zone> dns_zone::make(dns_zone_options options, std::uint
         return fail(core_error::out_of_range, 0, "time_to_live");
     if (options.most_addresses == 0) return fail(core_error::out_of_range, 0, "most_addresses");
     return dns_zone{std::move(options), *domain, seed};
-}
-
-PEERKIT_DECL void dns_zone::set_members(std::vector<dns_member> members, bool complete) {
-    complete_ = complete;
-    members_ = std::move(members);
-    std::stable_sort(members_.begin(), members_.end(),
-                     [](dns_member const& a, dns_member const& b) { return a.id.bytes < b.id.bytes; });
-    name_counts_.clear();
-    for (dns_member const& member : members_) {
-        if (member.state <= membership::member_state::suspect)
-            ++name_counts_[peerkit::detail::to_lower(member.about.name)];
-    }
 }
 
 PEERKIT_DECL byte_view dns_zone::answer(byte_view message, dns_transport transport, byte_span out,
@@ -108,15 +94,14 @@ PEERKIT_DECL byte_view dns_zone::write_answer(wire::dns_header query_header, que
     std::vector<std::string_view> const labels = labels_of(question.name), domain = labels_of(domain_);
     if (labels.size() < domain.size() ||
         !std::equal(domain.rbegin(), domain.rend(), labels.rbegin(), wire::same_label)) {
-        bool const is_reverse = question.type == wire::dns_type::ptr;
-        auto const found = members_at(is_reverse ? detail::dns_names::parse_reverse(labels) : ip_address{}, client);
+        detail::dns_instances const found = members_at(question, labels, client, out.size());
         response_builder response = begin(found.empty() ? rcode::refused : rcode::ok, !found.empty());
         if (!write_ptr(response, found)) response.writer.set_truncated();
         return response.writer.written();
     }
 
     detail::dns_labels const name = detail::dns_labels{labels}.first(labels.size() - domain.size());
-    detail::dns_selection found = detail::dns_names{members_, options_.zone_label}.select(name);
+    detail::dns_selection found = detail::dns_names{picker_.members(), options_.zone_label}.select(name);
     found.exists = found.exists || question.name == name_server_.view();
     if (!found.exists && !complete_) return begin(rcode::server_failure, false).writer.written();
     // BIND discards a response whose SOA is above the zone that it forwards, which may be just `service.DOMAIN`.
@@ -124,7 +109,7 @@ PEERKIT_DECL byte_view dns_zone::write_answer(wire::dns_header query_header, que
     for (std::size_t i = 1; i <= found.subdomain; ++i)
         apex = wire::dns_name::join(name[name.size() - i], apex).value_or(domain_);
     response_builder response = begin(found.exists ? rcode::ok : rcode::no_such_name, true);
-    if (!write_records(response, std::move(found.instances), apex)) response.writer.set_truncated();
+    if (!write_records(response, found.filter, apex)) response.writer.set_truncated();
     return response.writer.written();
 }
 
@@ -143,60 +128,48 @@ PEERKIT_DECL byte_view dns_zone::add_edns(byte_span out, std::size_t size, query
 
 PEERKIT_DECL std::vector<std::string_view> dns_zone::labels_of(wire::dns_name_view name) {
     std::vector<std::string_view> labels;
+    labels.reserve(8);
     auto reader = name.labels();
     for (std::string_view text; reader.next(text);) labels.push_back(text);
     return labels;
 }
 
-PEERKIT_DECL dns_zone::instance_list dns_zone::members_at(ip_address const& address, dns_client const& client) const {
-    instance_list found;
-    if (!address || address.is_loopback()) return found;
-    for (dns_member const& member : members_) {
-        if (addresses_.select(member, address.family(), client.from) == address) found.push_back({&member});
-    }
-    keep_healthiest(found);
-    return found;
+PEERKIT_DECL detail::dns_instances dns_zone::members_at(wire::dns_question const& question, detail::dns_labels labels,
+                                                        dns_client const& client, std::size_t max_bytes) {
+    if (question.type != wire::dns_type::ptr) return {};
+    detail::dns_filter const filter{.subject = detail::dns_subject::address,
+                                    .address = detail::dns_names::parse_reverse(labels)};
+    if (!filter.address || filter.address.is_loopback()) return {};
+    return picker_.lowest_ids({question.name, filter, ip_family::none, client.from},
+                              max_bytes / record_header_size + 1);
 }
 
-PEERKIT_DECL void dns_zone::keep_healthiest(instance_list& instances) {
-    auto const rank = [](detail::dns_instance const& instance) {
-        return std::pair{instance.member->state, instance.member->is_impaired};
+PEERKIT_DECL wire::dns_name dns_zone::target_of(membership::snapshot_row const& member) const {
+    using enum membership::fitness;
+    std::string_view const name = member.record().name();
+    auto const is_ambiguous = [&] {
+        membership::member_index const& members = picker_.members();
+        auto const named = members.find(membership::term::name(name), stable, suspected_and_impaired);
+        for (std::size_t i = 0; named.size() > 1 && i < named.size(); ++i) {
+            membership::snapshot_row const& other = members[named[i]];
+            if (&other != &member && wire::same_label(other.record().name(), name)) return true;
+        }
+        return false;
     };
-    std::pair best{membership::member_state::suspect, true};
-    for (detail::dns_instance const& instance : instances) best = std::min(best, rank(instance));
-    std::erase_if(instances, [&](detail::dns_instance const& instance) { return rank(instance) != best; });
-}
-
-PEERKIT_DECL void dns_zone::order_instances(std::span<detail::dns_instance> instances) {
-    shuffle(instances, rng_);
-    if (options_.order != dns_order::nearest) return;
-    std::stable_sort(
-        instances.begin(), instances.end(), [](detail::dns_instance const& a, detail::dns_instance const& b) {
-            return a.member->round_trip.value_or(duration::max()) < b.member->round_trip.value_or(duration::max());
-        });
-}
-
-PEERKIT_DECL wire::dns_name dns_zone::target_of(dns_member const& member) const {
-    std::string const suffix = ".node." + domain_.to_string();
-    if (member.about.name.find_first_of("/:") == std::string::npos &&
-        name_counts_.find(peerkit::detail::to_lower(member.about.name))->second == 1) {
-        if (auto const named = wire::dns_name::parse(member.about.name + suffix)) return *named;
+    if (name.find_first_of("/:") == std::string_view::npos && !is_ambiguous()) {
+        if (auto const target = wire::dns_name::parse(std::string{name} + node_suffix_)) return *target;
     }
-    return wire::dns_name::parse(to_string(member.id.short_id()) + suffix).value_or(domain_);
+    return wire::dns_name::parse(to_string(member.record().short_id()) + node_suffix_).value_or(domain_);
 }
 
-PEERKIT_DECL bool dns_zone::write_records(response_builder& response, instance_list instances,
+PEERKIT_DECL bool dns_zone::write_records(response_builder& response, detail::dns_filter const& filter,
                                           wire::dns_name_view apex) {
     using enum wire::dns_type;
     wire::dns_type const type = response.question.type;
-    dns_member const own{.address = response.client.called};
-    if (response.question.name == name_server_.view()) instances = {{&own}};
-    keep_healthiest(instances);
-
     std::size_t const before = response.writer.count();
-    if (type == srv && !write_srv(response, instances)) return false;
-    if ((type == a || type == any) && !write_addresses(response, ip_family::v4, instances)) return false;
-    if ((type == aaaa || type == any) && !write_addresses(response, ip_family::v6, instances)) return false;
+    if (type == srv && !write_srv(response, filter)) return false;
+    if ((type == a || type == any) && !write_addresses(response, ip_family::v4, filter)) return false;
+    if ((type == aaaa || type == any) && !write_addresses(response, ip_family::v6, filter)) return false;
     if (response.writer.count() != before) return true;
     bool const is_apex = response.question.name == apex;
     if (is_apex && type == ns) return write_ns(response);
@@ -204,59 +177,58 @@ PEERKIT_DECL bool dns_zone::write_records(response_builder& response, instance_l
 }
 
 PEERKIT_DECL bool dns_zone::write_addresses(response_builder& response, ip_family family,
-                                            instance_list const& instances) {
-    auto const address_of = [&](auto const& instance) {
-        return addresses_.select(*instance.member, family, response.client.from);
-    };
-    std::set<ip_address> seen{ip_address{}};
-    instance_list distinct;
-    std::copy_if(instances.begin(), instances.end(), std::back_inserter(distinct),
-                 [&](auto const& instance) { return seen.insert(address_of(instance)).second; });
+                                            detail::dns_filter const& filter) {
+    wire::dns_record_head const head = record_header(response.question.name, wire::dns_section::answer);
+    dns_client const& client = response.client;
+    if (response.question.name == name_server_.view()) {
+        return !detail::dns_addresses::can_return(client.called, family, client.from) ||
+               response.writer.address(head, client.called).has_value();
+    }
+    detail::dns_request const request{response.question.name, filter, family, client.from};
     std::size_t const fitting = response.bytes_left() / (record_header_size + (family == ip_family::v4 ? 4 : 16));
-    bool const is_complete = std::min(distinct.size(), options_.most_addresses) <= fitting;
-    // Truncate before shuffling, so that the surviving subset is the same in every response.
-    if (!is_complete) distinct.resize(fitting);
-    order_instances(distinct);
-    distinct.resize(std::min(distinct.size(), options_.most_addresses));
-    for (detail::dns_instance const& instance : distinct) {
-        if (!response.writer.address(record_header(response.question.name, wire::dns_section::answer),
-                                     address_of(instance)))
-            return false;
+    bool const may_overflow = options_.most_addresses > fitting;
+    // Truncation keeps the lowest ids, so that the subset is the same in every response.
+    detail::dns_instances instances =
+        may_overflow ? picker_.lowest_ids(request, fitting + 1) : picker_.pick(request, options_.most_addresses);
+    bool const is_complete = instances.size() <= fitting;
+    if (!is_complete) instances.pop_back();
+    if (may_overflow) picker_.order(instances);
+    for (detail::dns_instance const& instance : instances) {
+        if (!response.writer.address(head, instance.address)) return false;
     }
     return is_complete;
 }
 
-PEERKIT_DECL bool dns_zone::write_srv(response_builder& response, instance_list instances) {
-    constexpr std::size_t srv_fields_size = 6;
-    auto const address_of = [&](detail::dns_instance const& instance, ip_family family) {
-        return addresses_.select(*instance.member, family, response.client.from);
-    };
-    std::erase_if(instances, [&](auto const& instance) {
-        return instance.port == 0 || (!address_of(instance, ip_family::v4) && !address_of(instance, ip_family::v6));
-    });
-    std::size_t fitting = 0;
-    for (std::size_t size = 0; fitting < instances.size(); ++fitting) {
-        size += record_header_size + srv_fields_size + target_of(*instances[fitting].member).view().size();
+PEERKIT_DECL bool dns_zone::write_srv(response_builder& response, detail::dns_filter const& filter) {
+    constexpr std::size_t fixed_size = record_header_size + 6, shortest_node_prefix = sizeof "a.node";
+    std::size_t const max_records = response.bytes_left() / (fixed_size + shortest_node_prefix + domain_.view().size());
+    detail::dns_instances instances =
+        picker_.lowest_ids({response.question.name, filter, ip_family::none, response.client.from}, max_records + 1);
+    std::vector<wire::dns_name> targets;
+    targets.reserve(instances.size());
+    for (std::size_t size = 0; detail::dns_instance const& instance : instances) {
+        wire::dns_name const target = target_of(*instance.member);
+        size += fixed_size + target.view().size();
         if (size > response.bytes_left()) break;
+        targets.push_back(target);
     }
-    bool const is_complete = fitting == instances.size();
-    instances.resize(fitting);
+    bool const is_complete = targets.size() == instances.size();
+    instances.resize(targets.size());
 
-    instance_list ordered = instances;
-    order_instances(ordered);
+    detail::dns_instances ordered = instances;
+    picker_.order(ordered);
     std::uint16_t priority = 1;
     for (detail::dns_instance const& instance : ordered) {
-        wire::dns_name const target = target_of(*instance.member);
         if (!response.writer.service(record_header(response.question.name, wire::dns_section::answer),
-                                     {priority, 1, instance.port, target}))
+                                     {priority, 1, instance.port, targets[instance.rank]}))
             return false;
         if (options_.order == dns_order::nearest) ++priority;
     }
     // Additional records are optional: clients query for any that do not fit.
     for (detail::dns_instance const& instance : instances) {
-        wire::dns_name const target = target_of(*instance.member);
+        wire::dns_name const& target = targets[instance.rank];
         for (ip_family const family : {ip_family::v4, ip_family::v6}) {
-            ip_address const address = address_of(instance, family);
+            ip_address const address = picker_.addresses().select(*instance.member, family, response.client.from);
             if (address && !response.writer.address(record_header(target, wire::dns_section::additional), address))
                 return is_complete;
         }
@@ -264,7 +236,7 @@ PEERKIT_DECL bool dns_zone::write_srv(response_builder& response, instance_list 
     return is_complete;
 }
 
-PEERKIT_DECL bool dns_zone::write_ptr(response_builder& response, instance_list const& instances) const {
+PEERKIT_DECL bool dns_zone::write_ptr(response_builder& response, detail::dns_instances const& instances) const {
     wire::dns_record_head const head = record_header(response.question.name, wire::dns_section::answer);
     return std::all_of(instances.begin(), instances.end(), [&](auto const& instance) {
         return response.writer.pointer(head, wire::dns_type::ptr, target_of(*instance.member)).has_value();

@@ -58,8 +58,8 @@ PEERKIT_DECL std::string health_reason(node_base const& by, node_id const& membe
 }
 
 PEERKIT_DECL bool is_usable(node_base const& by, member_info const& member, service const& of) {
-    if (member.state > membership::member_state::suspect || of.health == service_health::critical) return false;
-    return of.health != service_health::unknown || !by.get(member.id, health_reason_key(of.name));
+    return peerkit::node::detail::is_usable(member.state, of.health,
+                                            [&] { return by.get(member.id, health_reason_key(of.name)).has_value(); });
 }
 
 /// One service that is checked.

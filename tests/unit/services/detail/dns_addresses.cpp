@@ -2,9 +2,12 @@
 // Tests of which address of a member a DNS client gets.
 #include <peerkit/services/detail/dns_addresses.hpp>
 
+#include <support/dns_members.hpp>
+
 #include <doctest/doctest.h>
 
 #include <initializer_list>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -24,10 +27,12 @@ node::detail::dns_addresses machine_in(std::initializer_list<char const*> subnet
     return machine;
 }
 
-node::dns_member member_at(char const* reached, std::initializer_list<char const*> announced) {
-    node::dns_member member{.address = parsed(reached)};
-    for (char const* const text : announced) member.about.addresses.push_back({parsed(text), 0, kind_of(parsed(text))});
-    return member;
+membership::snapshot_row member_at(char const* reached, std::initializer_list<char const*> announced,
+                                   std::optional<address_kind> kind = {}) {
+    peerkit_test::dns_member member{.address = parsed(reached), .about = {.name = "db1"}};
+    for (char const* const text : announced)
+        member.about.addresses.push_back({parsed(text), 0, kind.value_or(kind_of(parsed(text)))});
+    return member.row();
 }
 
 ip_address const on_loopback = ip_address::v4(127, 0, 0, 1);
@@ -55,8 +60,7 @@ TEST_CASE("a DNS client gets no private address outside the subnets of the machi
 }
 
 TEST_CASE("a DNS client does not get the address of a container bridge, even if that looks global") {
-    auto member = member_at("10.1.0.7", {"2001:db8:1::1"});
-    member.about.addresses[0].kind = address_kind::local;
+    auto const member = member_at("10.1.0.7", {"2001:db8:1::1"}, address_kind::local);
     CHECK_FALSE(machine_in({"2001:db8:9::/64"}).select(member, ip_family::v6, on_loopback));
 }
 

@@ -2,9 +2,12 @@
 // Tests of Consul-style DNS names.
 #include <peerkit/services/detail/dns_names.hpp>
 
+#include <support/dns_members.hpp>
+
 #include <doctest/doctest.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,13 +25,15 @@ std::vector<std::string_view> labels_of(std::string_view name) {
 
 /// Returns the names of the members that a name stands for, or "-" if it does not exist.
 std::string members_named(std::string_view name) {
-    std::vector<node::dns_member> const members{
+    auto const members = peerkit_test::snapshot_of({
         {.about = {.name = "a", .roles = {"primary"}, .labels = {{"zone", "east"}}, .services = {{"web", 80}}}},
-        {.about = {.name = "b", .roles = {"v1.2"}, .labels = {{"zone", "west"}}, .services = {{"web", 80}}}},
-    };
-    node::detail::dns_selection const found = node::detail::dns_names{members, "zone"}.select(labels_of(name));
+        {.number = 2,
+         .about = {.name = "b", .roles = {"v1.2"}, .labels = {{"zone", "west"}}, .services = {{"web", 80}}}},
+    });
+    node::detail::dns_selection const found = node::detail::dns_names{members.index(), "zone"}.select(labels_of(name));
     std::string names = found.exists ? "" : "-";
-    for (node::detail::dns_instance const& instance : found.instances) names += instance.member->about.name;
+    for (gossip::member_view const& member : members.members())
+        found.filter.for_each_port(*member.snapshot_row(), [&](std::uint16_t) { names += member.record().name(); });
     return names;
 }
 
