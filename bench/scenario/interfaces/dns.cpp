@@ -159,9 +159,10 @@ void measure_dns(growth& table) {
             auto const key = [](query const& asked) { return std::string{"dns."} + asked.feature; };
             for (query const& asked : cluster.indexed) table.record(key(asked), size, cost_of(asked, versions, true));
             for (query const& asked : cluster.cached) {
-                table.record(key(asked), size, cost_of(asked, versions, false));
-                table.record(key(asked) + ".scan_per_member", size,
-                             cost_of(asked, versions, true) / static_cast<double>(size));
+                double const cached = cost_of(asked, versions, false);
+                table.record(key(asked), size, cached);
+                if (size == cluster_sizes.back())
+                    table.ratio(key(asked) + ".after_a_change", cost_of(asked, versions, true) / cached);
             }
         }
     }

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_SERVICES_DETAIL_DNS_SEARCH_HPP
 #define PEERKIT_SERVICES_DETAIL_DNS_SEARCH_HPP
 
+#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/rng.hpp>
@@ -12,10 +13,12 @@
 #include <peerkit/services/detail/dns_filter.hpp>
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -65,15 +68,17 @@ public:
         if (!candidates_) return found;
         found.reserve(std::min(limit, candidates_->size()));
         address_set seen{request_.family != ip_family::none ? std::min(limit, candidates_->size()) : 0};
-        for (std::size_t i = 0; i < candidates_->size() && found.size() < limit; ++i) {
-            membership::snapshot_row const& member = visit(*candidates_, i);
+        auto const add_instances = [&](membership::snapshot_row const& member) {
             for_each_port(member, [&](std::uint16_t port) {
-                ip_address const address = address_of(member, request_.family);
                 if (found.size() == limit) return;
+                ip_address const address = address_of(member, request_.family);
                 if (request_.family != ip_family::none ? address && seen.insert(address) : has_record(member, port))
                     found.push_back({&member, address, port, static_cast<std::uint32_t>(found.size())});
             });
-        }
+        };
+        for (std::size_t next = 0; next < candidates_->size() && found.size() < limit;)
+            read_batch(
+                std::min(limit - found.size(), candidates_->size() - next), [&] { return next++; }, add_instances);
         return found;
     }
 
@@ -84,11 +89,13 @@ public:
         dns_instances found;
         found.reserve(count);
         address_set seen{count};
-        for (std::size_t draws = 0; draws < 8 * count + few && found.size() < count; ++draws) {
-            auto const& member = visit(*candidates_, static_cast<std::size_t>(uniform(rng, candidates_->size())));
+        auto const draw = [&] { return static_cast<std::size_t>(uniform(rng, candidates_->size())); };
+        auto const add_address = [&](membership::snapshot_row const& member) {
             ip_address const address = is_selected(member) ? address_of(member, request_.family) : ip_address{};
             if (address && represents(member, address) && seen.insert(address)) found.push_back({&member, address});
-        }
+        };
+        for (std::size_t draws = 0; draws < 8 * count + few && found.size() < count;)
+            draws += read_batch(count - found.size(), draw, add_address);
         if (found.size() < count) found.clear();
         return found;
     }
@@ -124,9 +131,20 @@ private:
         std::vector<ip_address> cells_;
     };
 
-    [[nodiscard]] membership::snapshot_row const& visit(postings const& listed, std::size_t i) noexcept {
-        ++visited_;
-        return members_[listed[i]];
+    /// Calls `f(member)` for up to `count` candidates, and returns how many. Ids say nothing about the place in memory,
+    /// so the batch is prefetched, which lets its cache misses overlap.
+    template <typename NextPosition, typename F>
+    std::size_t read_batch(std::size_t count, NextPosition const& next_position, F const& f) {
+        std::array<membership::snapshot_row const*, few> rows{};
+        auto const batch = std::span{rows}.first(std::min(count, few));
+        for (auto& row : batch) prefetch(row = &members_[(*candidates_)[next_position()]]);
+        for (auto const* const row : batch) {
+            std::byte const* const record = row->record_bytes.data();
+            prefetch(record, record + wire::record_layout::min_size);
+        }
+        for (auto const* const row : batch) f(*row);
+        visited_ += batch.size();
+        return batch.size();
     }
     [[nodiscard]] ip_address address_of(membership::snapshot_row const& member, ip_family family) const noexcept {
         return family == ip_family::none ? ip_address{} : addresses_.select(member, family, request_.client);
@@ -145,7 +163,8 @@ private:
     template <typename F>
     [[nodiscard]] membership::snapshot_row const* find_first(postings const& listed, F const& accepts) {
         for (std::size_t i = 0; i < listed.size(); ++i) {
-            if (auto const& member = visit(listed, i); is_selected(member) && accepts(member)) return &member;
+            ++visited_;
+            if (auto const& member = members_[listed[i]]; is_selected(member) && accepts(member)) return &member;
         }
         return nullptr;
     }
