@@ -82,6 +82,8 @@ public:
     /// For a term that is not indexed, it returns all members of that fitness.
     [[nodiscard]] PEERKIT_DECL postings find(term wanted, fitness best = fitness::stable,
                                              fitness worst = fitness::left) const noexcept;
+    /// Returns the members of one fitness whose id begins like this one.
+    [[nodiscard]] PEERKIT_DECL postings find(short_id key, fitness level) const noexcept;
     /// Returns the slots of all members that may match a query, in ascending order. Returns nothing if the index
     /// excludes so few that a scan is faster.
     [[nodiscard]] PEERKIT_DECL std::optional<std::vector<slot>> candidates(gossip::member_query const& query) const;

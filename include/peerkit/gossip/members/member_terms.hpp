@@ -48,6 +48,10 @@ public:
     [[nodiscard]] static term address(ip_address const& of) noexcept {
         return hashed('a', as_text(of.bytes())).optional();
     }
+    /// The members with such an address in this family, not counting link-local IPv6 addresses.
+    [[nodiscard]] static constexpr term family(ip_family of) noexcept {
+        return hashed('f', of == ip_family::v4 ? "4" : "6").optional();
+    }
 
     /// Labels and addresses make up half of a typical member's terms, and only DNS searches for them.
     [[nodiscard]] constexpr bool is_optional() const noexcept { return is_optional_; }

@@ -56,7 +56,8 @@ public:
         std::uint64_t const smoothed = trip_value(held >> part_bits);
         return round_trip{of(smoothed), of(part_of(smoothed, held & part_mask))};
     }
-    /// Zero before the first sample, and otherwise higher for a longer smoothed RTT.
+    /// Orders codes by their smoothed RTT. Zero before the first sample.
+    [[nodiscard]] static constexpr unsigned rank(std::uint16_t held) noexcept { return unsigned{held} >> part_bits; }
     [[nodiscard]] std::uint16_t code(slot at) const noexcept { return codes_[at]; }
     /// Loads ahead of a call for that slot.
     void expect(slot at) const noexcept { codes_.expect(at); }
