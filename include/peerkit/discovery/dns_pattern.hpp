@@ -109,7 +109,8 @@ private:
     [[nodiscard]] PEERKIT_DECL known_host wildcard() const;
     /// Returns true if the name has no answer of its own.
     [[nodiscard]] PEERKIT_DECL static bool answered_by(known_host const& wildcard, known_host const& host) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool enough() const;
+    /// Counts the peers among the new answers. Returns true if the run has found `stop_after` of them.
+    [[nodiscard]] PEERKIT_DECL bool enough();
 
     /// @param over the time for the whole run is over, so names without an outcome have failed; otherwise enough others
     ///             were found
@@ -117,8 +118,10 @@ private:
 
     dns_pattern_options options_;
     name_sequence names_;
-    host_lookups lookups_; ///< of all names
-    host_lookups probes_;  ///< of names that cannot exist
+    host_lookups lookups_;     ///< of all names
+    host_lookups probes_;      ///< of names that cannot exist
+    std::size_t examined_ = 0; ///< how many of `lookups_.found_so_far()` `enough` has seen
+    std::size_t peers_ = 0;    ///< how many of those are peers
 };
 
 static_assert(check_strategy<dns_pattern>());

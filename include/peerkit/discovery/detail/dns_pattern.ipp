@@ -38,6 +38,7 @@ PEERKIT_DECL step dns_pattern::begin(time_point now) {
     seeded_rng rng = rng_of_run(options_.seed, options_.self, now);
     lookups_.begin();
     lookups_.shuffle(rng);
+    examined_ = peers_ = 0;
     if (options_.detect_wildcard) {
         name_buffer buffer;
         probes_.rename(0, std::string{names_.strange_name(rng(), buffer)});
@@ -100,24 +101,25 @@ PEERKIT_DECL bool dns_pattern::answered_by(known_host const& wildcard, known_hos
                        [&wildcard](ip_address const& a) { return wildcard.has(a); });
 }
 
-PEERKIT_DECL bool dns_pattern::enough() const {
+PEERKIT_DECL bool dns_pattern::enough() {
     if (options_.stop_after == 0 || !probes_.finished()) return false;
     known_host const any = wildcard();
-    auto const counts = [&](known_host const& host) {
-        if (host.end != lookup_end::found || answered_by(any, host)) return false;
+    for (auto const answered = lookups_.found_so_far(); examined_ < answered.size(); ++examined_) {
+        known_host const& host = lookups_.hosts()[answered[examined_]];
+        if (answered_by(any, host)) continue;
         std::vector<candidate> found;
         lookups_.add_candidates(found, host, options_.port);
         drop_self(found, options_.self);
-        return lookups_.has_peer(found);
-    };
-    auto const& hosts = lookups_.hosts();
-    return static_cast<std::size_t>(std::count_if(hosts.begin(), hosts.end(), counts)) >= options_.stop_after;
+        if (lookups_.has_peer(found)) ++peers_;
+    }
+    return peers_ >= options_.stop_after;
 }
 
 PEERKIT_DECL step dns_pattern::finish(bool over) {
     if (over) lookups_.cut_off(run_timed_out(options_.bound));
     known_host const any = wildcard();
     std::vector<candidate> found;
+    found.reserve(lookups_.found_so_far().size());
     std::size_t dropped = 0;
     for (std::size_t i = 0; i < lookups_.hosts().size(); ++i) {
         known_host const& host = lookups_.hosts()[i];

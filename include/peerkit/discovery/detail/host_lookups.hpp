@@ -107,6 +107,8 @@ public:
     /// Takes the outcome of a lookup.
     /// @returns false if no lookup with this ticket is pending; `got` is unchanged then
     [[nodiscard]] PEERKIT_DECL bool take(ticket which, outcome& got);
+    /// Returns the indices of the names that this run has found, in the order of their answers.
+    [[nodiscard]] std::span<std::uint32_t const> found_so_far() const noexcept { return found_; }
     [[nodiscard]] std::size_t pending() const noexcept { return pending_; }
     [[nodiscard]] bool finished() const noexcept { return pending_ == 0 && next_ == order_.size(); }
     /// Gives up the names that have no outcome yet.
@@ -136,13 +138,14 @@ public:
 
 private:
     [[nodiscard]] PEERKIT_DECL std::string_view shown(known_host const& host) const noexcept;
-    PEERKIT_DECL void note(known_host& host, outcome const& got) const;
+    PEERKIT_DECL void note(std::uint32_t i, outcome const& got);
     PEERKIT_DECL void report(std::vector<notice>& notices, lookup_end end, std::string_view subject) const;
 
     host_lookup_options options_;
     candidate_check check_; ///< empty without a node
     std::vector<known_host> hosts_;
     std::vector<std::uint32_t> order_; ///< indices of `hosts_`, in the order of this run
+    std::vector<std::uint32_t> found_; ///< see `found_so_far`
     std::size_t next_ = 0;             ///< place in `order_`
     std::size_t pending_ = 0;
 };

@@ -33,6 +33,7 @@ PEERKIT_DECL void host_lookups::assign(std::vector<known_host> hosts) {
 PEERKIT_DECL void host_lookups::begin() {
     order_.resize(hosts_.size());
     std::iota(order_.begin(), order_.end(), 0U);
+    found_.clear();
     next_ = pending_ = 0;
     for (known_host& host : hosts_) {
         host.end = lookup_end::not_asked;
@@ -46,7 +47,7 @@ PEERKIT_DECL void host_lookups::ask(step& into, std::size_t most) {
         known_host& host = hosts_[i];
         if (host.name.empty()) continue;
         if (auto const address = address_in(host.name)) {
-            note(host, resolved{{*address}, std::nullopt});
+            note(i, resolved{{*address}, std::nullopt});
             continue;
         }
         host.end = lookup_end::asked;
@@ -59,7 +60,7 @@ PEERKIT_DECL bool host_lookups::take(ticket which, outcome& got) {
     std::size_t const i = which - options_.first;
     if (i >= hosts_.size() || hosts_[i].end != lookup_end::asked) return false;
     --pending_;
-    note(hosts_[i], got);
+    note(static_cast<std::uint32_t>(i), got);
     return true;
 }
 
@@ -140,7 +141,8 @@ PEERKIT_DECL std::string_view host_lookups::shown(known_host const& host) const 
     return name.substr(0, name.size() - (name.ends_with('.') ? 1 : 0));
 }
 
-PEERKIT_DECL void host_lookups::note(known_host& host, outcome const& got) const {
+PEERKIT_DECL void host_lookups::note(std::uint32_t i, outcome const& got) {
+    known_host& host = hosts_[i];
     host.why = why_not(got);
     if (auto const* const answer = std::get_if<resolved>(&got)) {
         std::vector<ip_address> usable;
@@ -155,6 +157,7 @@ PEERKIT_DECL void host_lookups::note(known_host& host, outcome const& got) const
             host.time_to_live = std::max(answer->time_to_live.value_or(duration::zero()), duration::zero());
             host.misses = 0;
             host.end = lookup_end::found;
+            found_.push_back(i);
             return;
         }
         host.why = error{discovery_error::unresolved, 0, "no usable address"};
