@@ -39,6 +39,7 @@
 #include <concepts>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -208,38 +209,28 @@ template <typename T>
 /// What one run has under way, and which outcomes wait for the strategy.
 template <Resolver Lookup>
 struct basic_discovery_driver<Lookup>::running {
-    /// An effect that the strategy has asked for.
-    struct task {
+    /// The outcome of an effect that the strategy has asked for.
+    struct completion {
         discovery::ticket id;
-        stopping stop;            ///< while it is under way
-        discovery::outcome got{}; ///< when it is done
+        discovery::outcome got;
     };
 
     /// Nothing is under way yet.
     explicit running(asio::any_io_executor const& executor) : wake{executor} {}
 
-    /// Returns the effect with this ticket that is under way, or the end of the list.
-    [[nodiscard]] auto find(discovery::ticket id) {
-        auto at = under_way.begin();
-        while (at != under_way.end() && at->id != id) ++at;
-        return at;
-    }
     /// Ends an effect. Its outcome does not count any more.
     void cancel(discovery::ticket id) {
-        if (auto const found = find(id); found != under_way.end()) {
-            auto const ending = found->stop;
-            under_way.erase(found);
-            ending->stop();
-        }
-        done.remove_if([id](task const& one) { return one.id == id; });
+        if (auto const ending = under_way.extract(id)) ending.mapped()->stop();
+        done.remove_if([id](completion const& one) { return one.id == id; });
     }
     /// Ends all effects.
     void cancel_all() {
-        while (!under_way.empty()) cancel(under_way.front().id);
+        done.clear();
+        while (!under_way.empty()) cancel(under_way.begin()->first);
     }
 
-    std::list<task> under_way;
-    std::list<task> done;
+    std::map<discovery::ticket, stopping> under_way;
+    std::list<completion> done;
     node_timer wake;
 };
 
@@ -335,14 +326,13 @@ void basic_discovery_driver<Lookup>::unwatch() {
 
 template <Resolver Lookup>
 bool basic_discovery_driver<Lookup>::begin(std::shared_ptr<running> const& round, discovery::request& wanted) {
-    if (round->find(wanted.id) != round->under_way.end()) return false;
     auto const own = std::make_shared<stop_state>();
-    round->under_way.push_back({wanted.id, own});
+    if (!round->under_way.emplace(wanted.id, own).second) return false;
     spawn(own, std::move(wanted.what), [round, own, id = wanted.id](discovery::outcome&& what) {
-        auto const found = round->find(id);
-        if (found == round->under_way.end() || found->stop != own) return; // cancelled meanwhile
+        auto const found = round->under_way.find(id);
+        if (found == round->under_way.end() || found->second != own) return; // cancelled meanwhile
         round->under_way.erase(found);
-        round->done.push_back({id, nullptr, std::move(what)});
+        round->done.push_back({id, std::move(what)});
         round->wake.cancel();
     });
     return true;

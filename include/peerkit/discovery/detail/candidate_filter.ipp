@@ -39,6 +39,7 @@ PEERKIT_DECL std::size_t merge_duplicates(std::vector<candidate>& found) {
 
     std::vector<std::pair<node_id, std::size_t>> ids;
     std::vector<std::pair<ip_endpoint, std::size_t>> places;
+    places.reserve(found.size());
     for (std::size_t i = 0; i < found.size(); ++i) {
         if (found[i].id) ids.emplace_back(found[i].id, i);
         for (ip_endpoint const& there : found[i].addresses) places.emplace_back(there, i);

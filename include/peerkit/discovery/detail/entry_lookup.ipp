@@ -54,7 +54,9 @@ PEERKIT_DECL step entry_lookup::resume(ticket which, outcome got) {
     if (host.end == lookup_end::found) return go_on();
     std::string text = entries_[which].there.to_string();
     if (host.remembered()) text.append(", using its cached addresses");
-    return go_on().with(notice{notice::severity::warning, host.why, std::move(text)});
+    // A failure adds no peer, so only the last one can end the run.
+    step next = lookups_.finished() ? go_on() : step::wait();
+    return std::move(next).with(notice{notice::severity::warning, host.why, std::move(text)});
 }
 
 PEERKIT_DECL void entry_lookup::add_label(std::vector<label>& to, label one) {
@@ -64,6 +66,7 @@ PEERKIT_DECL void entry_lookup::add_label(std::vector<label>& to, label one) {
 
 PEERKIT_DECL std::vector<candidate> entry_lookup::candidates() const {
     std::vector<candidate> found;
+    found.reserve(entries_.size());
     for (std::size_t i = 0; i < entries_.size(); ++i) {
         endpoint const& there = entries_[i].there;
         candidate like;

@@ -18,6 +18,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -185,8 +186,9 @@ private:
 
     std::vector<slot> slots_; ///< by outer ticket
     std::vector<ticket> free_;
-    std::size_t remaining_ = 0;   ///< last runs that have not ended
-    std::optional<error> failed_; ///< why the first of them failed
+    std::map<std::size_t, std::size_t> pending_; ///< number of slots in use, by run
+    std::size_t remaining_ = 0;                  ///< last runs that have not ended
+    std::optional<error> failed_;                ///< why the first of them failed
     bool leaving_ = false;
 };
 

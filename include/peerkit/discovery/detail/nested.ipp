@@ -15,6 +15,7 @@ namespace discovery {
 PEERKIT_DECL void nested_runs::clear() noexcept {
     slots_.clear();
     free_.clear();
+    pending_.clear();
     leaving_ = false;
 }
 
@@ -39,10 +40,12 @@ PEERKIT_DECL void nested_runs::ask(std::size_t run, ticket inner, effect what, s
         free_.pop_back();
         slots_[outer] = {inner, run};
     }
+    ++pending_[run];
     out.ask_also(outer, std::move(what));
 }
 
 PEERKIT_DECL void nested_runs::cancel(std::size_t run, step& out) {
+    if (under_way(run) == 0) return;
     for (ticket outer = 0; outer < slots_.size(); ++outer) {
         if (slots_[outer].run != run) continue;
         release(outer);
@@ -51,9 +54,8 @@ PEERKIT_DECL void nested_runs::cancel(std::size_t run, step& out) {
 }
 
 PEERKIT_DECL std::size_t nested_runs::under_way(std::size_t run) const noexcept {
-    std::size_t count = 0;
-    for (slot const& one : slots_) count += one.run == run ? 1U : 0U;
-    return count;
+    auto const count = pending_.find(run);
+    return count == pending_.end() ? 0 : count->second;
 }
 
 PEERKIT_DECL step nested_runs::end(step last, step out, std::vector<effect> watches) {
@@ -101,12 +103,14 @@ PEERKIT_DECL std::optional<nested_end> nested_runs::pass_on(std::size_t run, ste
             break;
         }
     }
+    out.requests().reserve(out.requests().size() + said.requests().size());
     for (request& r : said.requests()) ask(run, r.id, std::move(r.what), out);
     if (under_way(run) == 0) return nested_end{fail(discovery_error::stalled)};
     return std::nullopt;
 }
 
 PEERKIT_DECL void nested_runs::release(ticket outer) noexcept {
+    --pending_.find(slots_[outer].run)->second;
     slots_[outer].run = no_run;
     free_.push_back(outer);
 }
@@ -311,10 +315,12 @@ PEERKIT_DECL void list_run::refresh_finished(list_view all, time_point now, step
 }
 
 PEERKIT_DECL std::vector<candidate> list_run::candidates() const {
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < relevant_; ++i) count += parts_[i].found.size();
     std::vector<candidate> found;
-    for (std::size_t i = 0; i < relevant_; ++i) {
-        for (candidate const& peer : parts_[i].found) found.push_back(peer);
-    }
+    found.reserve(count);
+    for (std::size_t i = 0; i < relevant_; ++i)
+        found.insert(found.end(), parts_[i].found.begin(), parts_[i].found.end());
     if (order_ == list_order::all_of) static_cast<void>(merge_duplicates(found));
     return found;
 }
