@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <iterator>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -70,7 +71,9 @@ public:
     template <typename Ask>
     [[nodiscard]] bool due_questions(std::uint32_t nic, time_point now, Ask ask) {
         bool all = false;
-        for (auto at = found_.lower_bound({nic, {}}); at != found_.end() && at->first.first == nic; ++at) {
+        for (key const& due : due_by(now)) {
+            if (due.first != nic) continue;
+            auto const at = found_.find(due);
             entry& one = at->second;
             all = asks_again(one.pointer, now) || all;
             bool service = asks_again(one.service, now), text = asks_again(one.texts, now), address = false;
@@ -82,6 +85,7 @@ public:
                 one.next_ask = saturating_add(now, one.ask_interval);
                 one.ask_interval = std::min<duration>(one.ask_interval * 2, last_interval);
             }
+            reschedule(at);
             if (service || text) {
                 auto const name = wire::dns_name::join(one.label, service_);
                 if (name && service) ask(*name, wire::dns_type::srv);
@@ -154,11 +158,16 @@ private:
         std::vector<known_address> addresses;
         time_point next_ask = never; ///< for what is missing
         duration ask_interval = first_interval;
+        time_point scheduled = never; ///< its time in `schedule_`
     };
     /// Interface, and the label in lower case.
     using key = std::pair<std::uint32_t, std::string>;
+    using position = std::map<key, entry>::iterator;
 
     [[nodiscard]] PEERKIT_DECL static key key_of(std::uint32_t nic, std::string_view label);
+    [[nodiscard]] PEERKIT_DECL static key key_of(std::uint32_t nic, wire::dns_name const& host);
+    /// Removes an instance, and returns the position of the next one.
+    PEERKIT_DECL position erase(position at);
     template <typename Take>
     static void each(wire::dns_message_view const& message, Take take) {
         auto records = message.records();
@@ -171,7 +180,7 @@ private:
 
     /// Restarts the time to live of a record. A withdrawn record stays for one more second.
     PEERKIT_DECL void renew(life& one, std::uint32_t seconds, time_point now);
-    [[nodiscard]] PEERKIT_DECL entry* find(wire::dns_name_view instance, std::uint32_t nic);
+    [[nodiscard]] PEERKIT_DECL position find(wire::dns_name_view instance, std::uint32_t nic);
 
     PEERKIT_DECL void take_pointer(wire::dns_record const& r, mdns_origin const& origin, time_point now);
     /// Removes an instance without SRV record, so that a new one fits.
@@ -180,9 +189,14 @@ private:
     PEERKIT_DECL void take_text(wire::dns_record const& r, mdns_origin const& origin, time_point now);
     /// Stores the address of a host for each instance on that host.
     PEERKIT_DECL void take_address(wire::dns_record const& r, mdns_origin const& origin, time_point now);
+    PEERKIT_DECL void renew_address(entry& one, wire::dns_record const& r, time_point now);
 
     // ---- Time -----------------------------------------------------------------------------------------------------
 
+    /// Updates `schedule_` after an instance has changed.
+    PEERKIT_DECL void reschedule(position at);
+    /// Returns the instances whose deadline has come, in the order of their keys.
+    [[nodiscard]] PEERKIT_DECL std::vector<key> due_by(time_point now) const;
     /// Drops what has ended; true if nothing of the instance is left.
     [[nodiscard]] PEERKIT_DECL static bool has_ended(entry& one, time_point now);
     PEERKIT_DECL static void look_soon(entry& one, time_point now);
@@ -195,6 +209,9 @@ private:
     wire::dns_name service_;
     mdns_cache_limits limits_;
     std::map<key, entry> found_;
+    // Two indexes of `found_`, so that a packet costs what it contains and not what the cache holds.
+    std::set<std::pair<time_point, key>> schedule_; ///< by `deadline`
+    std::set<std::pair<key, std::string>> by_host_; ///< the labels, by the key of their host
     time_point ask_at_ = never;
     std::uint16_t later_ = 0;
     time_point changed_ = time_point::min();

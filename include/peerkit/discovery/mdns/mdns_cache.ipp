@@ -29,21 +29,23 @@ PEERKIT_DECL void mdns_cache::take(wire::dns_message_view const& message, mdns_o
 }
 
 PEERKIT_DECL void mdns_cache::expire(time_point now) {
-    for (auto at = found_.begin(); at != found_.end();)
-        at = has_ended(at->second, now) ? found_.erase(at) : std::next(at);
+    for (key const& due : due_by(now)) {
+        if (auto const at = found_.find(due); has_ended(at->second, now))
+            erase(at);
+        else
+            reschedule(at);
+    }
 }
 
 PEERKIT_DECL void mdns_cache::keep_only(std::vector<std::uint32_t> const& interfaces) {
     for (auto at = found_.begin(); at != found_.end();) {
         bool const stays = std::find(interfaces.begin(), interfaces.end(), at->first.first) != interfaces.end();
-        at = stays ? std::next(at) : found_.erase(at);
+        at = stays ? std::next(at) : erase(at);
     }
 }
 
 PEERKIT_DECL time_point mdns_cache::next_deadline() const noexcept {
-    time_point first = never;
-    for (auto const& [where, one] : found_) first = std::min(first, deadline(one));
-    return first;
+    return schedule_.empty() ? never : schedule_.begin()->first;
 }
 
 PEERKIT_DECL std::vector<service_instance> mdns_cache::instances(time_point now, std::size_t most) const {
@@ -104,6 +106,17 @@ PEERKIT_DECL mdns_cache::key mdns_cache::key_of(std::uint32_t nic, std::string_v
     return {nic, peerkit::detail::to_lower(std::string{label})};
 }
 
+PEERKIT_DECL mdns_cache::key mdns_cache::key_of(std::uint32_t nic, wire::dns_name const& host) {
+    return key_of(nic, as_text(host.bytes())); // a label's length is at most 63, so it is never taken for a letter
+}
+
+PEERKIT_DECL mdns_cache::position mdns_cache::erase(position at) {
+    auto const& [where, one] = *at;
+    schedule_.erase({one.scheduled, where});
+    by_host_.erase({key_of(where.first, one.host), where.second});
+    return found_.erase(at);
+}
+
 PEERKIT_DECL void mdns_cache::renew(life& one, std::uint32_t seconds, time_point now) {
     if (seconds == 0) {
         one.end_by(saturating_add(now, goodbye_delay));
@@ -112,11 +125,9 @@ PEERKIT_DECL void mdns_cache::renew(life& one, std::uint32_t seconds, time_point
     one = {now, std::min(std::chrono::seconds{seconds}, longest_life), 0, later_};
 }
 
-PEERKIT_DECL mdns_cache::entry* mdns_cache::find(wire::dns_name_view instance, std::uint32_t nic) {
+PEERKIT_DECL mdns_cache::position mdns_cache::find(wire::dns_name_view instance, std::uint32_t nic) {
     std::string_view label;
-    if (!instance.is_child_of(service_, label)) return nullptr;
-    auto const at = found_.find(key_of(nic, label));
-    return at == found_.end() ? nullptr : &at->second;
+    return instance.is_child_of(service_, label) ? found_.find(key_of(nic, label)) : found_.end();
 }
 
 PEERKIT_DECL void mdns_cache::take_pointer(wire::dns_record const& r, mdns_origin const& origin, time_point now) {
@@ -134,19 +145,21 @@ PEERKIT_DECL void mdns_cache::take_pointer(wire::dns_record const& r, mdns_origi
         at->second.next_ask = ask_at_;
     }
     renew(at->second.pointer, r.time_to_live, now);
+    reschedule(at);
 }
 
 PEERKIT_DECL bool mdns_cache::evict_incomplete() {
     auto const at = std::find_if(found_.begin(), found_.end(), [](auto const& one) { return one.second.port == 0; });
     if (at == found_.end()) return false;
-    found_.erase(at);
+    erase(at);
     return true;
 }
 
 PEERKIT_DECL void mdns_cache::take_service(wire::dns_record const& r, mdns_origin const& origin, time_point now) {
-    entry* const one = find(r.name, origin.nic);
+    auto const at = find(r.name, origin.nic);
     auto const is = r.service();
-    if (one == nullptr || !is) return;
+    if (at == found_.end() || !is) return;
+    entry* const one = &at->second;
     bool const same = one->service.lives(now) && one->port == is->port && one->host == is->target;
     // A goodbye for something else than what is known says nothing.
     if (r.time_to_live == 0 && !same) return;
@@ -154,16 +167,19 @@ PEERKIT_DECL void mdns_cache::take_service(wire::dns_record const& r, mdns_origi
         if (!(one->host == is->target)) one->addresses.clear();
         changed_ = now;
         one->port = is->port;
+        by_host_.erase({key_of(origin.nic, one->host), at->first.second});
         one->host = wire::dns_name{is->target};
+        by_host_.emplace(key_of(origin.nic, one->host), at->first.second);
         look_soon(*one, now);
     }
     renew(one->service, r.time_to_live, now);
+    reschedule(at);
 }
 
 PEERKIT_DECL void mdns_cache::take_text(wire::dns_record const& r, mdns_origin const& origin, time_point now) {
-    entry* const one = find(r.name, origin.nic);
-    if (one == nullptr) return;
-    if (r.data().size() > limits_.max_text) return;
+    auto const at = find(r.name, origin.nic);
+    if (at == found_.end() || r.data().size() > limits_.max_text) return;
+    entry* const one = &at->second;
     if (r.time_to_live != 0) {
         one->text.clear();
         auto strings = r.strings();
@@ -172,34 +188,56 @@ PEERKIT_DECL void mdns_cache::take_text(wire::dns_record const& r, mdns_origin c
         }
     }
     renew(one->texts, r.time_to_live, now);
+    reschedule(at);
 }
 
 PEERKIT_DECL void mdns_cache::take_address(wire::dns_record const& r, mdns_origin const& origin, time_point now) {
     ip_address const address = r.address();
     if (!address || address.is_unspecified() || address.is_multicast()) return;
     if (address.is_loopback() && !origin.loopback) return;
-    for (auto at = found_.lower_bound({origin.nic, {}}); at != found_.end() && at->first.first == origin.nic; ++at) {
-        entry& one = at->second;
-        if (one.port == 0 || !(r.name == one.host)) continue;
-        if (r.flushes_cache() && r.time_to_live != 0) {
-            // What was not said again within a second is no longer true (RFC 6762, 10.2).
-            for (known_address& other : one.addresses) {
-                bool const old = saturating_add(other.good.since, goodbye_delay) < now;
-                if (other.address.family() == address.family() && old) {
-                    other.good.end_by(saturating_add(now, goodbye_delay));
-                }
-            }
-        }
-        auto known = std::find_if(one.addresses.begin(), one.addresses.end(),
-                                  [&](known_address const& a) { return a.address == address; });
-        if (known == one.addresses.end()) {
-            if (r.time_to_live == 0) continue;
-            if (one.addresses.size() == limits_.max_addresses) continue;
-            changed_ = now;
-            known = one.addresses.insert(known, {address, {}});
-        }
-        renew(known->good, r.time_to_live, now);
+    key const host = key_of(origin.nic, wire::dns_name{r.name});
+    for (auto listed = by_host_.lower_bound({host, {}}); listed != by_host_.end() && listed->first == host; ++listed) {
+        auto const at = found_.find({origin.nic, listed->second});
+        if (at->second.port == 0) continue;
+        renew_address(at->second, r, now);
+        reschedule(at);
     }
+}
+
+PEERKIT_DECL void mdns_cache::renew_address(entry& one, wire::dns_record const& r, time_point now) {
+    ip_address const address = r.address();
+    if (r.flushes_cache() && r.time_to_live != 0) {
+        // What was not said again within a second is no longer true (RFC 6762, 10.2).
+        for (known_address& other : one.addresses) {
+            bool const old = saturating_add(other.good.since, goodbye_delay) < now;
+            if (other.address.family() == address.family() && old)
+                other.good.end_by(saturating_add(now, goodbye_delay));
+        }
+    }
+    auto known = std::find_if(one.addresses.begin(), one.addresses.end(),
+                              [&](known_address const& a) { return a.address == address; });
+    if (known == one.addresses.end()) {
+        if (r.time_to_live == 0 || one.addresses.size() == limits_.max_addresses) return;
+        changed_ = now;
+        known = one.addresses.insert(known, {address, {}});
+    }
+    renew(known->good, r.time_to_live, now);
+}
+
+PEERKIT_DECL void mdns_cache::reschedule(position at) {
+    auto& [where, one] = *at;
+    time_point const due = deadline(one);
+    if (due == one.scheduled) return;
+    schedule_.erase({one.scheduled, where});
+    schedule_.emplace(due, where);
+    one.scheduled = due;
+}
+
+PEERKIT_DECL std::vector<mdns_cache::key> mdns_cache::due_by(time_point now) const {
+    std::vector<key> due;
+    for (auto at = schedule_.begin(); at != schedule_.end() && at->first <= now; ++at) due.push_back(at->second);
+    std::sort(due.begin(), due.end());
+    return due;
 }
 
 PEERKIT_DECL bool mdns_cache::has_ended(entry& one, time_point now) {
