@@ -184,6 +184,7 @@ PEERKIT_DECL std::optional<table_columns> find_columns(std::string_view text) {
 PEERKIT_DECL result<parsed_peers> read_table(std::string_view text, peers_text_options const& options,
                                              table_columns const& columns) {
     peers_found found{options.max_entries};
+    found.reserve_for(text);
     std::size_t at = 0;
     for (std::size_t line = 1; at < text.size();) {
         std::size_t const begin = at;

@@ -37,6 +37,7 @@ namespace detail {
 /// Reads a list that is no table, line by line.
 [[nodiscard]] inline result<parsed_peers> read_plain(std::string_view text, peers_text_options const& options) {
     peers_found found{options.max_entries};
+    found.reserve_for(text, ',');
     peer_words words{text, options.default_port, found};
     std::size_t const first = text.find_first_not_of(" \t\r\n"), last = text.find_last_not_of(" \t\r\n");
     for (std::size_t at = 0, number = 1; at < text.size(); ++number, pass_line_end(text, at)) {
