@@ -7,6 +7,7 @@
 #include <peerkit/registry/detail/node_table.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -27,6 +28,7 @@ enum class table_fault : std::uint8_t {
     removed_and_present, ///< a node has a row and a tombstone
     removal_index,       ///< a tombstone cannot be found by its id or name
     wrong_hash,          ///< the hash does not match the rows
+    wrong_online_count,  ///< `online()` does not match the rows
 };
 
 struct node_table_audit {
@@ -34,6 +36,7 @@ struct node_table_audit {
         if (table.rows_.size() > table.caps_.max_rows) return table_fault::too_many_rows;
         if (table.removed_.size() > table.caps_.max_removals) return table_fault::too_many_removals;
         std::uint64_t sum = 0;
+        std::size_t online = 0;
         for (auto const& [id, held] : table.rows_) {
             node_row const& row = held.row;
             if (row.id != id || row.view().id() != id) return table_fault::wrong_id;
@@ -44,7 +47,9 @@ struct node_table_audit {
             if (table.names_.count(node_table::name_of(row)) == 0) return table_fault::name_not_indexed;
             if (table.removed_ids_.count(id) != 0) return table_fault::removed_and_present;
             sum += row.content_hash();
+            if (row.status == node_status::online) ++online;
         }
+        if (online != table.online()) return table_fault::wrong_online_count;
         if (table.versions_.size() != table.rows_.size()) return table_fault::version_index_size;
         for (auto const at : table.names_) {
             auto const held = table.rows_.find(at->first);

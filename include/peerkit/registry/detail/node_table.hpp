@@ -59,6 +59,8 @@ public:
 
     /// Returns the number of nodes.
     [[nodiscard]] std::size_t size() const noexcept { return rows_.size(); }
+    /// Returns the number of nodes that are online.
+    [[nodiscard]] std::size_t online() const noexcept { return online_; }
     /// Returns true if no further node can be added.
     [[nodiscard]] bool full() const noexcept { return rows_.size() >= caps_.max_rows; }
     /// Returns the epoch. Versions can be compared only within the same epoch.
@@ -204,6 +206,7 @@ private:
     std::uint64_t version_ = 0;
     std::uint64_t floor_ = 0;
     std::uint64_t hash_ = 0;
+    std::size_t online_ = 0;
     std::array<std::uint64_t, domains> changed_{};
     row_map rows_;
     std::map<std::uint64_t, row_map::iterator> versions_;

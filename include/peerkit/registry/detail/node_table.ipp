@@ -218,6 +218,7 @@ PEERKIT_DECL node_row const* node_table::store(node_row&& row, row_map::iterator
     found->second.row = std::move(row);
     found->second.hash = found->second.row.content_hash();
     hash_ += found->second.hash;
+    if (found->second.row.status == node_status::online) ++online_;
     changed_[place_of(found->second.row.domain)] = version_;
     versions_[found->second.row.version] = found;
     names_.erase(found); // whoever has the same name
@@ -227,6 +228,7 @@ PEERKIT_DECL node_row const* node_table::store(node_row&& row, row_map::iterator
 
 PEERKIT_DECL void node_table::unlink(row_map::iterator at) {
     hash_ -= at->second.hash;
+    if (at->second.row.status == node_status::online) --online_;
     changed_[place_of(at->second.row.domain)] = version_;
     versions_.erase(at->second.row.version);
     // While pages of changes arrive, another node may have got the name before this one is heard to have lost it.

@@ -10,7 +10,6 @@
 #include <peerkit/registry/registry_options.hpp>
 #include <peerkit/registry_server/detail/counters.hpp>
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -24,17 +23,16 @@ namespace registry {
 /// Number of HTTP responses by route, which is an index of `api_routes`, and status.
 using response_counts = std::map<std::pair<std::size_t, unsigned>, std::uint64_t>;
 
-/// Returns all metrics of a registry in the text format of Prometheus. Takes time in proportion to the number of nodes.
+/// Returns all metrics of a registry in the text format of Prometheus.
 template <typename Logic, typename Routes>
 [[nodiscard]] std::string metrics_text(Logic const& logic, response_counts const& counts, Routes const& routes,
                                        moment const& at) {
     metrics_writer out{"peerkit_registry"};
     auto const number = [](bool truth) { return truth ? std::uint64_t{1} : std::uint64_t{0}; };
     auto const condition = logic.condition(at.now);
-    std::array<std::uint64_t, 2> by_status{};
-    logic.table().for_each([&](node_row const& row) { ++by_status[row.status == node_status::online ? 0 : 1]; });
+    std::uint64_t const online = logic.table().online(), offline = logic.table().size() - online;
     out.gauge("nodes", "Registered nodes, by status.");
-    out.sample(by_status[0], {{"status", "online"}}).sample(by_status[1], {{"status", "offline"}});
+    out.sample(online, {{"status", "online"}}).sample(offline, {{"status", "offline"}});
     out.gauge("version", "Version of the state.").sample(logic.state().version);
     out.gauge("queue_length", "Writes queued for the root.").sample(logic.queued());
     out.gauge("queue_limit", "Maximum number of writes queued for the root.");
