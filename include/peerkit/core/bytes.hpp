@@ -270,24 +270,30 @@ private:
 /// Returns the bytes as hexadecimal text in lower case.
 [[nodiscard]] inline std::string to_hex(byte_view bytes) {
     constexpr std::string_view digits = "0123456789abcdef";
-    std::string text;
-    text.reserve(bytes.size() * 2);
+    std::string text(bytes.size() * 2, '0');
+    char* out = text.data();
     for (std::byte const b : bytes) {
-        text.push_back(digits[std::to_integer<std::size_t>(b >> 4U)]);
-        text.push_back(digits[std::to_integer<std::size_t>(b & std::byte{15})]);
+        *out++ = digits[std::to_integer<std::size_t>(b >> 4U)];
+        *out++ = digits[std::to_integer<std::size_t>(b & std::byte{15})];
     }
     return text;
 }
 
 namespace detail {
 
+/// The value of each character as a hexadecimal digit, or 16.
+inline constexpr auto hex_values = [] {
+    std::array<std::uint8_t, 256> values{};
+    values.fill(16);
+    for (std::uint8_t i = 0; i < 16; ++i) {
+        values[static_cast<unsigned char>("0123456789abcdef"[i])] = i;
+        values[static_cast<unsigned char>("0123456789ABCDEF"[i])] = i;
+    }
+    return values;
+}();
+
 /// The value of a hexadecimal digit, or 16.
-[[nodiscard]] constexpr unsigned hex_digit(char c) noexcept {
-    if (c >= '0' && c <= '9') return static_cast<unsigned>(c - '0');
-    if (c >= 'a' && c <= 'f') return static_cast<unsigned>(c - 'a') + 10U;
-    if (c >= 'A' && c <= 'F') return static_cast<unsigned>(c - 'A') + 10U;
-    return 16U;
-}
+[[nodiscard]] constexpr unsigned hex_digit(char c) noexcept { return hex_values[static_cast<unsigned char>(c)]; }
 
 } // namespace detail
 

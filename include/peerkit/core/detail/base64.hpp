@@ -28,6 +28,16 @@ inline constexpr auto base64_values = [] {
     return values;
 }();
 
+/// The bits that each character stands for at each of the four places in a group. They exceed 24 bits if it is not a digit.
+inline constexpr auto base64_group_bits = [] {
+    std::array<std::array<std::uint32_t, 256>, 4> bits{};
+    for (std::size_t place = 0; place < 4; ++place) {
+        for (std::size_t c = 0; c < 256; ++c)
+            bits[place][c] = base64_values[c] == 64 ? 1U << 24U : std::uint32_t{base64_values[c]} << (18 - 6 * place);
+    }
+    return bits;
+}();
+
 } // namespace detail
 
 /// Returns the length of the text for that many bytes, with padding.
@@ -76,8 +86,18 @@ inline void append_base64(byte_view bytes, std::string& to) {
 
     std::size_t const digits = text.size() - padding;
     std::byte* to = out.data();
+    std::size_t i = 0;
+    // Whole groups of four digits. Each store has a spare byte, so the last group is left to the loop below.
+    for (; i + 8 <= text.size(); i += 4, to += 3) {
+        auto const bits_at = [&](std::size_t place) {
+            return detail::base64_group_bits[place][static_cast<unsigned char>(text[i + place])];
+        };
+        std::uint32_t const group = bits_at(0) | bits_at(1) | bits_at(2) | bits_at(3);
+        if (group >> 24U != 0) break;
+        store_big(to, group << 8U);
+    }
     unsigned bits = 0, pending = 0; // the lowest `pending` bits have not been written yet
-    for (std::size_t i = 0; i < digits; ++i) {
+    for (; i < digits; ++i) {
         unsigned const value = detail::base64_values[static_cast<unsigned char>(text[i])];
         if (value == 64) return fail(core_error::bad_base64, i, "digit");
         bits = (bits & 0xffU) << 6U | value;

@@ -5,6 +5,8 @@
 
 #include <peerkit/core/explain.hpp>
 
+#include <algorithm>
+
 PEERKIT_BEGIN_NAMESPACE
 
 namespace detail {
@@ -68,11 +70,10 @@ inline std::size_t append_shown(std::string_view text, std::size_t at, bool esca
 } // namespace detail
 
 PEERKIT_DECL std::string printable(std::string_view text, std::string_view keep) {
-    std::string made;
-    made.reserve(text.size());
-    for (std::size_t at = 0; at < text.size();) {
-        bool const plain = (text[at] >= 0x20 && text[at] < 0x7f) || keep.find(text[at]) != keep.npos;
-        if (plain)
+    auto const is_plain = [keep](char c) { return (c >= 0x20 && c < 0x7f) || keep.find(c) != keep.npos; };
+    std::string made{text.begin(), std::find_if_not(text.begin(), text.end(), is_plain)};
+    for (std::size_t at = made.size(); at < text.size();) {
+        if (is_plain(text[at]))
             made += text[at++];
         else
             at += detail::append_shown(text, at, false, made);
