@@ -77,7 +77,7 @@ public:
     /// Returns true if the pattern matches the first label of this host name.
     [[nodiscard]] bool matches_host(std::string_view name) const noexcept {
         // Stars aside, no pattern holds a dot: a prefix of the name is a prefix of its label.
-        return kind_ == kind::prefix ? matches(name) : matches(name.substr(0, name.find('.')));
+        return kind_ == kind::all || kind_ == kind::prefix ? matches(name) : matches(name.substr(0, name.find('.')));
     }
 
     /// Returns the pattern in lower case, with `-` in place of `_`.

@@ -8,8 +8,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 
-#include <array>
-#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -26,7 +24,9 @@ namespace discovery {
 /// How reading one value went. `wrong`: another JSON type; `broken`: not JSON, the document is given up.
 enum class json_reading : std::uint8_t { got, absent, wrong, broken };
 
-// What runs for every field or text is inlined by force, as simdjson does with its own: it is a tenth of the time.
+// What runs for every field or text is inlined by force, as simdjson does with its own, and hot loops over fields are
+// marked `gnu::flatten`. If such a loop passes a field to a function that is not inlined, g++ copies every field through
+// memory, and the failed store forwarding costs more than the rest of the loop.
 
 /// Compares a raw key with a literal that ends in the closing quote; reads no further than the padding.
 /// @code{.unparsed}
@@ -40,7 +40,7 @@ template <std::size_t Size>
 
 namespace detail {
 
-[[nodiscard, gnu::cold]] inline json_reading absent_or_wrong(simdjson::ondemand::value& v) noexcept {
+[[nodiscard]] simdjson_inline json_reading absent_or_wrong(simdjson::ondemand::value& v) noexcept {
     bool null = false;
     if (v.is_null().get(null) != simdjson::SUCCESS) return json_reading::broken;
     return null ? json_reading::absent : json_reading::wrong;
@@ -48,21 +48,21 @@ namespace detail {
 
 } // namespace detail
 
-/// Whether a text of a document may hold one of some characters. It reads 16 at a time, also beyond the end of the
+/// Whether a text of a document may hold one of some characters. It reads 8 at a time, also beyond the end of the
 /// text, though no further than the padding. So it may return true for a text that has none of them.
 template <typename... Chars>
 [[nodiscard]] simdjson_inline bool may_hold(std::string_view text, Chars... any) noexcept {
-    static_assert(simdjson::SIMDJSON_PADDING >= 16);
-    // g++ and clang make vector instructions of this, but only while each step is done in bytes.
-    std::array<unsigned char, 16> found{};
-    for (std::size_t i = 0; i < text.size(); i += found.size()) {
-        std::array<char, 16> block;
-        std::memcpy(block.data(), text.data() + i, block.size());
-        for (std::size_t k = 0; k < block.size(); ++k)
-            found[k] |= static_cast<unsigned char>((static_cast<unsigned char>(block[k] == any) | ...));
+    static_assert(simdjson::SIMDJSON_PADDING >= 8);
+    constexpr std::uint64_t ones = 0x0101'0101'0101'0101U;
+    // SWAR: the result has a high bit set in some byte if, and only if, a byte of the word is zero.
+    constexpr auto zero_bytes = [](std::uint64_t word) { return (word - ones) & ~word; };
+    std::uint64_t found = 0;
+    for (std::size_t i = 0; i < text.size(); i += 8) {
+        std::uint64_t word = 0;
+        std::memcpy(&word, text.data() + i, sizeof word);
+        found |= (zero_bytes(word ^ (ones * static_cast<unsigned char>(any))) | ...);
     }
-    auto const words = std::bit_cast<std::array<std::uint64_t, 2>>(found);
-    return (words[0] | words[1]) != 0;
+    return (found & (ones << 7U)) != 0;
 }
 
 /// The characters between the quotes of a string, escapes as they are. Returned by value, in registers: a text
@@ -101,7 +101,7 @@ simdjson_inline void pass_json_text(simdjson::ondemand::value& v) noexcept {
 
 /// Reads a value of the type of `into`, which is reset if there is none.
 template <typename T>
-[[nodiscard]] json_reading read_json(simdjson::ondemand::value& v, T& into) noexcept {
+[[nodiscard]] simdjson_inline json_reading read_json(simdjson::ondemand::value& v, T& into) noexcept {
     into = T{};
     simdjson::error_code const code = v.get(into);
     if (code == simdjson::SUCCESS) return json_reading::got;

@@ -167,7 +167,7 @@ PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_self
     if (reading const state = read_json(v, node); state != reading::got) return state;
     node_.clear();
     passed_over_ = false;
-    if (!read_node(node, 2, [](std::string_view) { return true; }) || !read_host_name(node)) return reading::broken;
+    if (!read_node(node, false) || !read_host_name(node)) return reading::broken;
     if (node_.malformed) {
         fault_ = node_.malformed;
         return reading::wrong;
@@ -191,13 +191,26 @@ PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_peer
             node_.malformed = error{discovery_error::wrong_type, offset(f.key().raw()), "peer"};
         if (state == reading::broken) return state;
         if (state == reading::got) {
-            if (!read_node(peer, 3, [this](std::string_view name) { return selection_.wants(name); }))
-                return reading::broken;
+            if (!read_node(peer, true)) return reading::broken;
             if (node_.dns_name.empty() && !read_host_name(peer)) return reading::broken;
         }
         passed_over_ ? selection_.pass_over() : selection_.take_peer(node_);
     }
     return reading::got;
+}
+
+PEERKIT_DECL bool tailscale_status_parser::read_node(object& node, bool is_peer) noexcept {
+    for (auto item : node) {
+        if (item.error()) return false;
+        field&& f = std::move(item).value_unsafe();
+        char const* const key = f.key().raw();
+        if (passed_over_ || !may_matter(key)) continue;
+        reading const state = read_node_field(key, f.value(), is_peer ? 3 : 2);
+        if (state == reading::broken) return false;
+        note(state, key);
+        if (key[0] == 'D' && is_peer && !node_.dns_name.empty()) passed_over_ = !selection_.wants(node_.dns_name);
+    }
+    return true;
 }
 
 PEERKIT_DECL bool tailscale_status_parser::read_host_name(object& node) noexcept {
@@ -277,27 +290,7 @@ PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_tags
 
 PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_addresses(value& v) noexcept {
     node_.addresses.clear();
-    if (read_plain_addresses(v.raw_json_token().data())) return reading::got;
-    node_.addresses.clear();
     return each_json_text(v, [this](std::string_view text) { static_cast<void>(node_.addresses.push_back(text)); });
-}
-
-PEERKIT_DECL bool tailscale_status_parser::read_plain_addresses(char const* at) noexcept {
-    auto const next = [&at] {
-        do {
-            ++at;
-        } while (*at == ' ' || *at == '\n' || *at == '\r' || *at == '\t');
-        return *at;
-    };
-    if (*at != '[' || next() != '"') return false;
-    for (;;) {
-        char const* const start = ++at;
-        while (*at != '"' && *at != '\\') ++at;
-        if (*at == '\\') return false;
-        static_cast<void>(node_.addresses.push_back({start, static_cast<std::size_t>(at - start)}));
-        if (char const token = next(); token != ',') return token == ']';
-        if (next() != '"') return false;
-    }
 }
 
 PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_routes(value& v) noexcept {

@@ -42,7 +42,7 @@ public:
 
     /// Calls `use(key, value)` for each field of a value that is an object. Returns true for null and other types.
     template <typename Use>
-    [[nodiscard]] static bool object_in(value& v, Use use) {
+    [[nodiscard, gnu::flatten]] static bool object_in(value& v, Use use) {
         simdjson::ondemand::object all;
         discovery::json_reading const state = discovery::read_json(v, all);
         return state == discovery::json_reading::got ? each(all, use) : state != discovery::json_reading::broken;
@@ -73,18 +73,21 @@ private:
         Outer all;
         return document.get(all) == simdjson::SUCCESS && each(all, use);
     }
+    /// Returns an empty text for a key that is long or has escapes. No wanted key is like that.
+    [[nodiscard]] static std::string_view key_of(simdjson::ondemand::field& field) noexcept {
+        constexpr std::size_t longest_key = 63;
+        char const* end = field.value().raw_json_token().data() - 2; // only a colon and blanks precede the value
+        while (*end != '"') --end;
+        std::string_view const key{field.key().raw(), end};
+        bool const has_escapes = discovery::may_hold(key, '\\') && key.find('\\') != key.npos;
+        return key.size() > longest_key || has_escapes ? std::string_view{} : key;
+    }
     template <typename Use>
     [[nodiscard]] static bool each(simdjson::ondemand::object& all, Use& use) {
         for (auto item : all) {
             if (item.error()) return false;
             simdjson::ondemand::field&& field = std::move(item).value_unsafe();
-            // No wanted key has escapes.
-            simdjson::ondemand::raw_json_string const raw = field.key();
-            char const* const start = raw.raw();
-            std::size_t size = 0;
-            while (size < longest_key && start[size] != '"' && start[size] != '\\') ++size;
-            std::string_view const key = start[size] == '"' ? std::string_view{start, size} : std::string_view{};
-            if (!use(key, field.value())) return false;
+            if (!use(key_of(field), field.value())) return false;
         }
         return true;
     }
@@ -97,8 +100,6 @@ private:
         }
         return true;
     }
-    /// The padding of the parser allows reading so far.
-    static constexpr std::size_t longest_key = simdjson::SIMDJSON_PADDING - 1;
 
     std::string text_;
     simdjson::ondemand::parser parser_;
