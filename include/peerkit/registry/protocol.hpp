@@ -137,8 +137,9 @@ namespace detail {
         static_cast<void>(found.addresses.push_back({a.address, port}));
     }
     if (found.addresses.empty()) return std::nullopt;
-    for (wire::label_view const& l : record->labels())
-        found.labels.push_back({std::string{l.key}, std::string{l.value}});
+    auto const labels = record->labels();
+    found.labels.reserve(labels.size());
+    for (wire::label_view const& l : labels) found.labels.push_back({std::string{l.key}, std::string{l.value}});
     return found;
 }
 

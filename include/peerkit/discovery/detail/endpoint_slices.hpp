@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -46,7 +47,7 @@ private:
     std::string port_name_;
     std::uint16_t port_;
     std::vector<candidate> pods_;
-    std::map<std::string, std::size_t> places_; ///< in `pods_`, by the uid of the pod or else by the address
+    std::unordered_map<std::string, std::size_t> places_; ///< in `pods_`, by the uid of the pod or else by the address
 };
 
 /// Returns the message of an answer that refuses a request, as one printable line; empty if it has none.

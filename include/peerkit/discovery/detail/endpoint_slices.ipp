@@ -10,6 +10,7 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <string_view>
 
@@ -28,6 +29,23 @@ struct endpoint_slices::reader {
     }
 
     [[nodiscard]] static std::string_view text_of(field found) noexcept { return value_of<std::string_view>(found); }
+
+    /// Returns `parent[key]` for each key, from one pass over the object.
+    template <typename... Keys>
+    [[nodiscard]] static std::array<field, sizeof...(Keys)> fields_of(field parent, Keys const&... keys) noexcept {
+        std::array<field, sizeof...(Keys)> found;
+        simdjson::dom::object object;
+        if (parent.get(object) != simdjson::SUCCESS) return found;
+        for (simdjson::dom::key_value_pair const item : object) {
+            field* slot = found.data();
+            auto const take_if = [&](bool matches) {
+                if (matches && slot->error() != simdjson::SUCCESS) *slot = element{item.value};
+                ++slot;
+            };
+            (take_if(item.key == keys), ...);
+        }
+        return found;
+    }
 
     [[nodiscard]] static std::vector<element> list_of(field found) {
         std::vector<element> all;
@@ -56,41 +74,47 @@ struct endpoint_slices::reader {
                                          value_of<std::uint64_t>(port["port"]));
             }
         }
+        if (into.pods_.empty()) {
+            into.pods_.reserve(std::min(endpoints.size(), most_pods));
+            into.places_.reserve(into.pods_.capacity());
+        }
         for (element const one : endpoints) read_endpoint(one, named.value_or(into.port_));
     }
 
     /// Pods that are not ready count, because at a cold start none is.
-    void read_endpoint(element one, std::uint16_t port) {
-        if (value_of<bool>(one["conditions"]["terminating"])) return;
+    [[gnu::flatten]] void read_endpoint(element one, std::uint16_t port) {
+        auto const [listed, conditions, target, zone, node] =
+            fields_of(element{one}, "addresses", "conditions", "targetRef", "zone", "nodeName");
+        auto const [ready, terminating] = fields_of(conditions, "ready", "terminating");
+        if (value_of<bool>(terminating)) return;
         // Further addresses of an endpoint have no defined meaning.
-        auto const address = ip_address::parse(text_of(one["addresses"].at(0)));
+        auto const address = ip_address::parse(text_of(listed.at(0)));
         if (!address || !is_unicast(*address) || into.pods_.size() == most_pods) {
             ++into.left_out;
             return;
         }
         ip_endpoint const there{*address, port};
-        std::string_view const uid = text_of(one["targetRef"]["uid"]);
-        auto const [place, is_new] =
-            into.places_.try_emplace(uid.empty() ? there.to_string() : std::string{uid}, into.pods_.size());
-        if (is_new) into.pods_.push_back(describe(one));
+        auto const [name, uid] = fields_of(target, "name", "uid");
+        auto const [place, is_new] = into.places_.try_emplace(
+            text_of(uid).empty() ? there.to_string() : std::string{text_of(uid)}, into.pods_.size());
+        if (is_new) {
+            candidate& pod = into.pods_.emplace_back();
+            pod.name = pod.name.cut(printable(text_of(name)));
+            pod.source = provenance::registry;
+            pod.strategy = pod.strategy.cut("kubernetes");
+            // The EndpointSlice API defines a missing `ready` as true.
+            pod.state = value_of<bool>(ready, true) ? presence::online : presence::unknown;
+            pod.labels.reserve(2);
+            add_label(pod, "zone", text_of(zone));
+            add_label(pod, "node", text_of(node));
+        }
         auto& addresses = into.pods_[place->second].addresses;
-        if (std::find(addresses.begin(), addresses.end(), there) == addresses.end())
-            static_cast<void>(addresses.push_back(there));
+        if (!addresses.contains(there)) static_cast<void>(addresses.push_back(there));
     }
 
-    [[nodiscard]] static candidate describe(element one) {
-        candidate made;
-        made.name = made.name.cut(printable(text_of(one["targetRef"]["name"])));
-        made.source = provenance::registry;
-        made.strategy = made.strategy.cut("kubernetes");
-        // The EndpointSlice API defines a missing `ready` as true.
-        made.state = value_of<bool>(one["conditions"]["ready"], true) ? presence::online : presence::unknown;
-        for (auto const& [key, name] : {std::pair{"zone", "zone"}, std::pair{"node", "nodeName"}}) {
-            std::string_view const value = text_of(one[name]);
-            if (!value.empty() && check_text(value, limits::label_value, key))
-                made.labels.push_back({key, std::string{value}});
-        }
-        return made;
+    static void add_label(candidate& pod, char const* key, std::string_view value) {
+        if (!value.empty() && check_text(value, limits::label_value, key))
+            pod.labels.push_back({key, std::string{value}});
     }
 
     endpoint_slices& into;

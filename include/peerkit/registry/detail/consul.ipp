@@ -120,10 +120,11 @@ struct consul::instance {
     /// False if there is no way to reach it. An announcement that is damaged, or of a node that left, is no loss.
     [[nodiscard]] bool add_to(listed& all) const {
         if (!parts[0].empty()) {
-            std::string text;
-            for (std::string_view const part : parts) text += part.substr(0, part_size);
-            std::array<std::byte, limits::described> record{};
-            auto const size = from_base64(text, record);
+            std::array<char, most_parts * part_size> text;
+            std::size_t digits = 0;
+            for (std::string_view const part : parts) digits += part.copy(text.data() + digits, part_size);
+            std::array<std::byte, limits::described> record;
+            auto const size = from_base64({text.data(), digits}, record);
             auto known = size ? candidate_of(byte_view{record}.first(*size)) : std::nullopt;
             if (known) all.found.push_back(std::move(*known));
             return true;

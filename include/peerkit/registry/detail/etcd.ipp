@@ -240,8 +240,8 @@ namespace detail {
     });
     if (!sound) return false;
     newest = std::max(newest, modified);
-    std::array<std::byte, 1024> key{};
-    std::array<std::byte, limits::described> record{};
+    std::array<std::byte, 1024> key;
+    std::array<std::byte, limits::described> record;
     auto const key_size = from_base64(key_text, key), size = from_base64(value_text, record);
     if (!key_size || !size) return true;
     std::string_view const whole = as_text(byte_view{key}.first(*key_size));
@@ -258,6 +258,7 @@ PEERKIT_DECL client_answer etcd::take_range(std::string_view body, registrant co
     std::uint64_t revision = 0, newest = 0;
     std::size_t count = 0;
     listed all;
+    all.found.reserve(count_);
     bool const sound = json_->read_object(body, [&](std::string_view key, json_reply::value& v) {
         if (key == "header") {
             return json_reply::object_in(v, [&](std::string_view inner, json_reply::value& field) {
