@@ -232,6 +232,7 @@ private:
         Ask ask;
         detail::hosts_file hosts;
         std::map<std::string, std::shared_ptr<call>> calls; ///< those that later lookups can use
+        std::shared_ptr<stop_state> last_turn; ///< stops when the last lookup in the queue for a thread leaves it
         std::shared_ptr<std::atomic<std::size_t>> running = std::make_shared<std::atomic<std::size_t>>(0);
     };
 
@@ -280,14 +281,22 @@ private:
         time_point const end = saturating_add(steady.now(), limit);
         auto const may_wait = [&] { return !stop->stopped() && steady.now() < end; };
         std::shared_ptr<call> doing;
-        while ((doing = self->find(key)) == nullptr) {
-            if (self->running->load() < self->max_threads) {
-                doing = std::make_shared<call>();
-                if (auto const begun = self->begin(key, doing, asked); !begun) co_return fail(begun.error());
-                break;
-            }
-            co_await pause_for(self->executor, stop, std::chrono::milliseconds{5});
-            if (!may_wait()) break;
+        auto const is_blocked = [&] {
+            return !(doing = self->find(key)) && self->running->load() >= self->max_threads;
+        };
+        bool may_begin = true;
+        if (is_blocked()) {
+            // Lookups queue for a free thread, and only the first of them polls.
+            auto const turn = std::make_shared<stop_state>();
+            auto const previous = std::exchange(self->last_turn, turn);
+            detail::at_exit const passes_on{[&] { turn->stop(); }};
+            if (previous) co_await detail::pause_until_either(self->executor, stop, previous, to_steady(end));
+            while ((may_begin = may_wait()) && is_blocked())
+                co_await pause_for(self->executor, stop, std::chrono::milliseconds{5});
+        }
+        if (!doing && may_begin) {
+            doing = std::make_shared<call>();
+            if (auto const begun = self->begin(key, doing, asked); !begun) co_return fail(begun.error());
         }
         if (doing) {
             doing->join(self->executor);
