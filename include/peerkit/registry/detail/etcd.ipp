@@ -258,7 +258,7 @@ PEERKIT_DECL client_answer etcd::take_range(std::string_view body, registrant co
     std::uint64_t revision = 0, newest = 0;
     std::size_t count = 0;
     listed all;
-    all.found.reserve(count_);
+    all.found.reserve(body.size() / sizeof(discovery::candidate)); // a row is a little longer than its candidate
     bool const sound = json_->read_object(body, [&](std::string_view key, json_reply::value& v) {
         if (key == "header") {
             return json_reply::object_in(v, [&](std::string_view inner, json_reply::value& field) {
