@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Reading peer lists in each format, and combining the answers of strategies.
 #include <peerkit/discovery/all_of.hpp>
+#include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/filtered.hpp>
 #include <peerkit/discovery/first_of.hpp>
 #include <peerkit/discovery/keep_last_good.hpp>

@@ -28,7 +28,7 @@ inline constexpr auto base64_values = [] {
     return values;
 }();
 
-/// The bits that each character stands for at each of the four places in a group. They exceed 24 bits if it is not a digit.
+/// The bits of each character at each of the four places in a group; bit 24 if it is not a digit.
 inline constexpr auto base64_group_bits = [] {
     std::array<std::array<std::uint32_t, 256>, 4> bits{};
     for (std::size_t place = 0; place < 4; ++place) {

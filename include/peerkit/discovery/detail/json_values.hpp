@@ -25,8 +25,8 @@ namespace discovery {
 enum class json_reading : std::uint8_t { got, absent, wrong, broken };
 
 // What runs for every field or text is inlined by force, as simdjson does with its own, and hot loops over fields are
-// marked `gnu::flatten`. If such a loop passes a field to a function that is not inlined, g++ copies every field through
-// memory, and the failed store forwarding costs more than the rest of the loop.
+// marked `gnu::flatten`. If such a loop passes a field to a function that is not inlined, g++ copies every field
+// through memory, and the failed store forwarding costs more than the rest of the loop.
 
 /// Compares a raw key with a literal that ends in the closing quote; reads no further than the padding.
 /// @code{.unparsed}

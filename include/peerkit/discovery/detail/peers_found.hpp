@@ -36,8 +36,8 @@ class peers_found {
 public:
     explicit peers_found(std::size_t most) noexcept : most_{most} {}
 
-    /// Makes room for an entry on each line of the text, and one after each `separator`. Entries are large, so growing a
-    /// long list costs more than reading it.
+    /// Makes room for an entry on each line of the text, and one after each `separator`. Entries are large, so growing
+    /// a long list costs more than reading it.
     void reserve_for(std::string_view text, char separator = '\n') {
         auto const ends = std::ranges::count_if(text, [separator](char c) { return c == '\n' || c == separator; });
         made_.entries.reserve(std::min(static_cast<std::size_t>(ends) + 1, most_));
