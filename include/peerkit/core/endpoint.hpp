@@ -10,6 +10,8 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <array>
+#include <charconv>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -33,9 +35,21 @@ struct ip_endpoint {
     [[nodiscard]] constexpr explicit operator bool() const noexcept { return address && port != 0; }
     /// Returns text such as "192.0.2.1:9000" or "[2001:db8::1]:9000".
     [[nodiscard]] std::string to_string() const {
-        std::string const text = address.to_string();
-        return (address.family() == ip_family::v6 ? "[" + text + "]" : text) + ":" + std::to_string(port);
+        std::array<char, max_text_size> text{};
+        return {text.data(), write_text(text.data())};
     }
+    /// @cond
+    static constexpr std::size_t max_text_size = ip_address::max_text_size + 8;
+    /// As `ip_address::write_text`.
+    [[nodiscard]] char* write_text(char* out) const noexcept {
+        bool const has_brackets = address.family() == ip_family::v6;
+        if (has_brackets) *out++ = '[';
+        out = address.write_text(out);
+        if (has_brackets) *out++ = ']';
+        *out++ = ':';
+        return std::to_chars(out, out + 5, port).ptr;
+    }
+    /// @endcond
 
     [[nodiscard]] friend constexpr bool operator==(ip_endpoint const&, ip_endpoint const&) noexcept = default;
     [[nodiscard]] friend constexpr auto operator<=>(ip_endpoint const&, ip_endpoint const&) noexcept = default;

@@ -2,6 +2,8 @@
 // Tests of the writer: commas, escapes, numbers, and a limit that leaves no half value.
 #include <peerkit/core/detail/json_writer.hpp>
 
+#include <peerkit/core/endpoint.hpp>
+
 #include <doctest/doctest.h>
 
 #include <array>
@@ -69,6 +71,32 @@ TEST_CASE("a text is escaped so that the document is valid whatever it holds") {
     CHECK(text_of("\xf4\x90\x80\x80") == R"("\ufffd\ufffd\ufffd\ufffd")");
     CHECK(text_of("a\x80z") == R"("a\ufffdz")");
     CHECK(text_of("a\xe2\x82") == R"("a\ufffd\ufffd")");
+}
+
+TEST_CASE("every byte is escaped alike at each position of a text of any length") {
+    for (unsigned byte = 0; byte < 256; ++byte) {
+        auto const c = static_cast<char>(byte);
+        std::string expected{c};
+        if (c == '"' || c == '\\') expected = {'\\', c};
+        if (byte < 0x20) expected = "\\u00" + peerkit::to_hex(std::array{static_cast<std::byte>(byte)});
+        if (byte >= 0x80) expected = "\\ufffd";
+        for (std::size_t size = 1; size <= 25; ++size) {
+            for (std::size_t at = 0; at < size; ++at) {
+                std::string const plain = std::string{"abcdefghijklmnopqrstuvwxy"}.substr(0, size);
+                json_writer out;
+                out.value(std::string{plain}.replace(at, 1, 1, c));
+                if (std::move(out).text() != '"' + std::string{plain}.replace(at, 1, expected) + '"')
+                    FAIL("byte ", byte, " at ", at, " of ", size);
+            }
+        }
+    }
+}
+
+TEST_CASE("the longest addresses are written in full") {
+    std::string const address = "1111:2222:3333:4444:5555:6666:7777:8888";
+    peerkit::ip_endpoint const where{*peerkit::ip_address::parse(address), 65535};
+    CHECK(written([&](json_writer& out) { out.value(where.address); }) == '"' + address + '"');
+    CHECK(written([&](json_writer& out) { out.value(where); }) == "\"[" + address + "]:65535\"");
 }
 
 TEST_CASE("what does not fit the limit is left out whole and said") {
