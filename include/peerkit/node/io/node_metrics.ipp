@@ -3,21 +3,21 @@
 #ifndef PEERKIT_NODE_IO_NODE_METRICS_IPP
 #define PEERKIT_NODE_IO_NODE_METRICS_IPP
 
-#include <peerkit/core/detail/ascii.hpp>
-#include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/contact_error.hpp>
 #include <peerkit/gossip/error.hpp>
+#include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/net/node_metrics.hpp>
+#include <peerkit/node/io/scrape_target_writer.hpp>
 #include <peerkit/sys/host.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <set>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -41,32 +41,33 @@ inline void write_membership(node_base const& of, metrics_writer& out) {
     out.gauge("troubles", "Current problems with connectivity and maps.").sample(of.troubles().size());
 }
 
-/// The dead come first. All nodes choose the same members, so that an alert can count how many nodes agree.
-inline void write_absent(node_base const& of, metrics_writer& out) {
+/// Returns up to 64 members with these levels of fitness: the dead first, and then by id. All nodes choose the same
+/// members, so that an alert can count how many nodes agree.
+[[nodiscard]] inline std::vector<gossip::member_view> members_to_name(
+    gossip::member_snapshot const& members, std::initializer_list<membership::fitness> levels) {
     constexpr std::size_t most = 64;
-    using membership::member_state;
-    std::set<std::tuple<bool, node_id, member_state, std::string>> absent;
-    (void)of.ids({.departed = true, .where = [&](gossip::member_view const& m) {
-                      if (m.state() == member_state::alive) return false;
-                      absent.emplace(m.state() != member_state::dead, m.id(), m.state(), m.record().name());
-                      if (absent.size() > most) absent.erase(std::prev(absent.end()));
-                      return false;
-                  }});
-    out.gauge("member_state", "1 for each member that is not alive; at most 64, the dead first.");
-    for (auto const& [later, id, state, name] : absent)
-        out.sample(1, {{"member", name}, {"id", id.to_string()}, {"state", membership::to_string(state)}});
+    std::vector<gossip::member_view> named;
+    for (membership::fitness const level : levels) {
+        auto const by_id = members.index().find(membership::term::any(), level, level);
+        for (std::size_t i = 0; i < std::min(most, by_id.size()); ++i) named.emplace_back(members.index()[by_id[i]]);
+    }
+    std::ranges::sort(named, {}, [](gossip::member_view const& m) {
+        return std::pair{m.state() != membership::member_state::dead, m.short_id()};
+    });
+    if (named.size() > most) named.erase(named.begin() + most, named.end());
+    return named;
 }
 
-inline void write_impaired(node_base const& of, metrics_writer& out) {
-    std::size_t room = 64;
+inline void write_unfit_members(gossip::member_snapshot const& members, metrics_writer& out) {
+    using enum membership::fitness;
+    out.gauge("member_state", "1 for each member that is not alive; at most 64, the dead first.");
+    for (gossip::member_view const& m : members_to_name(members, {dead, suspected, suspected_and_impaired, left}))
+        out.sample(1, {{"member", m.record().name()}, {"id", m.id().to_string()}, {"state", to_string(m.state())}});
     out.gauge("member_impaired", "1 for each live member that announces an impairment, by reason; at most 64.");
-    (void)of.ids({.where = [&](gossip::member_view const& m) {
-        if (m.impairment() == gossip::impairment::none || room == 0) return false;
-        --room;
+    for (gossip::member_view const& m : members_to_name(members, {impaired, suspected_and_impaired})) {
         out.sample(1,
                    {{"member", m.record().name()}, {"id", m.id().to_string()}, {"reason", to_string(m.impairment())}});
-        return false;
-    }});
+    }
 }
 
 /// What the operator has to look at.
@@ -178,19 +179,11 @@ inline void write_discovery(node_base const& of, metrics_writer& out) {
     by_source(answered);
 }
 
-/// "zone-a" as Prometheus wants names of labels: "zone_a".
-[[nodiscard]] inline std::string label_name(std::string_view key) {
-    std::string made = "__meta_peerkit_label_";
-    for (char const c : key) made += peerkit::detail::is_alphanumeric(c) ? c : '_';
-    return made;
-}
-
 inline void write_node(node_base const& of, metrics_writer& out) {
     description const& self = of.self();
     out.info("This node.", {{"name", self.name}, {"id", of.id().to_string()}, {"version", self.version}});
     write_membership(of, out);
-    write_absent(of, out);
-    write_impaired(of, out);
+    write_unfit_members(of.current_snapshot(gossip::snapshot_scope::members), out);
     write_peer_problems(of, out);
     write_probes(of.counters(), out);
     write_traffic(of.counters(), of.sockets(), out);
@@ -231,27 +224,12 @@ PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format
 }
 
 PEERKIT_DECL std::string scrape_targets(std::span<member_info const> members) {
-    json_writer out;
-    out.open('[');
+    detail::scrape_target_writer out{members.size()};
     for (member_info const& m : members) {
         if (m.about.api_port == 0 || m.state > membership::member_state::suspect) continue;
-        out.open('{').key("targets").open('[');
-        out.value(ip_endpoint{m.endpoint.address, m.about.api_port}.to_string()).close(']');
-        out.key("labels").open('{').key("__meta_peerkit_name").value(m.name);
-        out.key("__meta_peerkit_id").value(m.id.to_string()).key("__meta_peerkit_version").value(m.about.version);
-        std::string roles = ",";
-        for (std::string const& role : m.about.roles) (roles += role) += ',';
-        out.key("__meta_peerkit_roles").value(roles);
-        std::vector<std::string> named;
-        for (label const& l : m.about.labels) {
-            std::string name = detail::label_name(l.key);
-            if (std::find(named.begin(), named.end(), name) != named.end()) continue; // "a-b" beside "a.b"
-            out.key(name).value(l.value);
-            named.push_back(std::move(name));
-        }
-        out.close('}').close('}');
+        out.add({m.endpoint.address, m.about.api_port}, m.id, m.name, m.about.version, m.about.roles, m.about.labels);
     }
-    return std::move(out.close(']')).text();
+    return std::move(out).text();
 }
 
 } // namespace net
