@@ -25,10 +25,26 @@ paths:
           content:
             text/html: { schema: { type: string } }
         default: { $ref: "#/components/responses/Error" }
+  /live:
+    get:
+      operationId: getLiveness
+      summary: A liveness probe, with only the status
+      responses:
+        "200":
+          description: Success
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Health" } }
+        "503":
+          description: The node is leaving
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Health" } }
+        default: { $ref: "#/components/responses/Error" }
   /health:
     get:
       operationId: getHealth
       summary: The state of the node, its members and its maps
+      parameters:
+        - $ref: "#/components/parameters/prefer"
       responses:
         "200":
           description: Success
@@ -68,6 +84,8 @@ paths:
         - $ref: "#/components/parameters/departed"
         - $ref: "#/components/parameters/state"
         - $ref: "#/components/parameters/nearest"
+        - $ref: "#/components/parameters/idPrefix"
+        - $ref: "#/components/parameters/impaired"
         - $ref: "#/components/parameters/explain"
       responses:
         "200":
@@ -90,11 +108,29 @@ paths:
         - $ref: "#/components/parameters/departed"
         - $ref: "#/components/parameters/state"
         - $ref: "#/components/parameters/nearest"
+        - $ref: "#/components/parameters/idPrefix"
+        - $ref: "#/components/parameters/impaired"
+        - $ref: "#/components/parameters/prefer"
       responses:
         "200":
           description: Success
           content:
             application/json: { schema: { $ref: "#/components/schemas/Services" } }
+        default: { $ref: "#/components/responses/Error" }
+  /changes:
+    get:
+      operationId: listChanges
+      summary: List the members that have changed since an earlier response, with their services
+      parameters:
+        - name: since
+          in: query
+          description: The cursor of an earlier response. If it is missing, unknown or expired, all members are listed.
+          schema: { type: string }
+      responses:
+        "200":
+          description: Success
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Changes" } }
         default: { $ref: "#/components/responses/Error" }
   /entries:
     get:
@@ -114,6 +150,11 @@ paths:
     get:
       operationId: getProbeOrder
       summary: The probe ring
+      parameters:
+        - name: around
+          in: query
+          description: Only the member with this id and its two neighbours; nothing if it is not in the ring
+          schema: { type: string }
       responses:
         "200":
           description: Success
@@ -204,6 +245,8 @@ paths:
         - $ref: "#/components/parameters/departed"
         - $ref: "#/components/parameters/state"
         - $ref: "#/components/parameters/nearest"
+        - $ref: "#/components/parameters/idPrefix"
+        - $ref: "#/components/parameters/impaired"
       requestBody: { $ref: "#/components/requestBodies/Bytes" }
       responses:
         "200":
@@ -549,7 +592,7 @@ paths:
         default: { $ref: "#/components/responses/Error" }
 components:
   securitySchemes:
-    token: { type: http, scheme: bearer, description: "If the node has a token, required for everything but the dashboard and the bare status of /health and /ready" }
+    token: { type: http, scheme: bearer, description: "If the node has a token, required for everything but the dashboard and the bare status of /live, /health and /ready" }
   # The server takes a missing body for an empty one, but generated Go code crashes if an optional body is omitted.
   requestBodies:
     # With `format: binary`, a generated Python client would take a string for the name of a file to upload.
@@ -640,6 +683,23 @@ components:
       in: query
       description: Only members that are not impaired
       schema: { type: boolean }
+    impaired:
+      name: impaired
+      in: query
+      description: Only members that are impaired
+      schema: { type: boolean }
+    idPrefix:
+      name: id
+      in: query
+      description: Only members whose id begins with these hexadecimal digits
+      schema: { type: string }
+    prefer:
+      name: Prefer
+      in: header
+      description: >-
+        With `return=minimal`, /health omits its members and candidates, and /services the instances that are usable
+        and have no warning.
+      schema: { type: string }
     departed:
       name: departed
       in: query
@@ -881,6 +941,24 @@ components:
         since_s: { type: integer, format: int64 }
         usable: { type: boolean }
         info: { type: string }
+    Changes:
+      type: object
+      required: [complete, removed, members, services, cursor]
+      properties:
+        complete:
+          description: All members are listed, so forget any others.
+          type: boolean
+        removed: { type: array, items: { $ref: "#/components/schemas/NodeId" } }
+        members: { type: array, items: { $ref: "#/components/schemas/Member" } }
+        services:
+          description: All services of the listed members that have not left.
+          type: array
+          items: { $ref: "#/components/schemas/Service" }
+        candidates:
+          description: All candidates; absent if none has changed.
+          type: array
+          items: { $ref: "#/components/schemas/Candidate" }
+        cursor: { type: string }
     Entries:
       type: object
       required: [entries]
@@ -897,7 +975,7 @@ components:
         version: { type: integer, format: int64 }
     Health:
       type: object
-      description: A client without the node's token, or of the metrics port, gets only the status.
+      description: /live has only the status, as does /health without the node's token or on the metrics port.
       required: [status]
       properties:
         status: { enum: [ok, leaving] }
@@ -908,6 +986,10 @@ components:
         open: { type: boolean }
         uptime_s: { type: integer, format: int64 }
         counts: { type: object, additionalProperties: { type: integer, format: int64 } }
+        impaired:
+          description: The number of live members that are impaired.
+          type: integer
+          format: int64
         refused: { type: integer, format: int64 }
         load_factor:
           description: The factor by which this node is stretching its membership timers; 1 unless it is overloaded.

@@ -60,7 +60,8 @@ const states = ['alive', 'suspect', 'dead', 'left'];
 const impairments = {
   stalling: 'keeps stalling', lossy: 'loses most of its packets', flapping: 'keeps becoming unreachable',
 };
-let node = null; // the last answer of `health`
+let node = null; // the last answer of `health`, with the candidates
+let cursor = ''; // of the last answer of `changes`
 let members = new Map(); // by id, in the order of their names
 let order = [], samples = [], chosen = '';
 const link = {
@@ -72,7 +73,6 @@ const link = {
   ended: 0, // when the last read ended
   pause: 0, // the least time between two reads, in milliseconds
   answered: 0, // when a read last succeeded
-  read: 0, // when a read of the members last succeeded
   streamed: 0, // when the event stream was opened or last sent something
 };
 const inState = (...wanted) => [...members.values()].filter(m => wanted.includes(m.state));
@@ -116,11 +116,10 @@ $('login').onsubmit = e => {
   follow();
   watch();
 };
-async function get(path) {
-  const answer = await request(path, AbortSignal.timeout(20000));
+async function get(path, headers) {
+  const answer = await request(path, AbortSignal.timeout(20000), headers);
   // `health` answers 503 while the node leaves.
-  if (!answer.ok && !(answer.status === 503 && path === 'health'))
-    throw Object.assign(new Error(), { status: answer.status });
+  if (!answer.ok && !(answer.status === 503 && path === 'health')) throw new Error();
   return answer.json();
 }
 /** The node counts in whole seconds; keeping the earlier result stops the shown time from jumping. */
@@ -128,10 +127,12 @@ const began = (seconds, before) => {
   const since = Date.now() - seconds * 1000;
   return Math.abs(since - before) < 2000 ? Math.min(since, before) : since;
 };
-function take(health, services) {
-  const details = new Map(services.map(s => [s.id + s.name, s]));
-  for (const m of health.members) {
+function take(health, changes) {
+  const details = new Map(changes.services.map(s => [s.id + s.name, s]));
+  let reorders = changes.complete;
+  for (const m of changes.members) {
     const before = members.get(m.id);
+    reorders ||= before?.name !== m.name;
     m.since = began(m.in_state_s, before?.since);
     m.services = (m.state === 'left' ? [] : m.services).map(s => {
       const health = m.state === 'dead' ? 'critical' : s.health, more = details.get(m.id + s.name);
@@ -142,8 +143,13 @@ function take(health, services) {
       return { ...s, member: m, health, since, reason, usable };
     });
   }
+  if (changes.complete) members.clear();
+  for (const id of changes.removed) members.delete(id);
+  for (const m of changes.members) members.set(m.id, m);
+  if (reorders) members = new Map([...members].sort(([, a], [, b]) => compare(a.name, b.name)));
+  cursor = changes.cursor;
   health.started = began(health.uptime_s, node?.started);
-  members = new Map(health.members.sort((a, b) => compare(a.name, b.name)).map(m => [m.id, m]));
+  health.candidates = changes.candidates ?? node.candidates;
   node = health;
 }
 async function readHistory() {
@@ -153,30 +159,26 @@ async function readHistory() {
   link.history = true;
   drawCharts();
 }
+/** The ring has arrows between a few members. Among many, only the chosen one has them. */
+async function readOrder() {
+  if (members.size < groupedFrom) return (await get('probes')).order;
+  return chosen ? (await get('probes?around=' + chosen)).order : [];
+}
 /** Events only cause a new read. Their own copy of a member can be old, because the node repeats past events. */
 async function read() {
   link.asked = Date.now();
-  const whole = link.changed || link.lost ||
-    Math.abs(link.asked - link.read) > (node?.maps ? 0 : 5000) + 10 * members.size; // rebalancing raises no events
   link.changed = false;
   try {
-    const optional = error => (error.status ? { services: [] } : Promise.reject(error));
-    const [probes, health, offered] = await Promise.all(
-      whole ? [get('probes'), get('health'), get('services').catch(optional)] : [get('probes')]);
-    order = probes.order;
+    const since = cursor && '?since=' + cursor;
+    take(...await Promise.all([get('health', { Prefer: 'return=minimal' }), get('changes' + since)]));
+    order = await readOrder();
     readTopics();
-    if (whole) take(health, offered.services ?? []);
     link.pause = 250 + members.size;
-    // Only new members end a lost connection.
-    if (whole || !link.lost) {
-      link.answered = Date.now();
-      if (whole) link.read = link.answered;
-      // A stream that hung can stay open for ever without another event.
-      if (link.lost || link.answered - link.streamed > 15000) follow();
-      link.lost = false;
-      if (whole) showAll();
-      else drawRing();
-    }
+    link.answered = Date.now();
+    // A stream that hung can stay open for ever without another event.
+    if (link.lost || link.answered - link.streamed > 15000) follow();
+    link.lost = false;
+    showAll();
   } catch {
     link.pause = 1000;
     lose();
@@ -515,6 +517,10 @@ function focusRow(row) {
 function choose(id) {
   if (!id && $('detail').contains(document.activeElement)) focusRow(rows.get(chosen));
   if (id !== chosen) $('why').textContent = '';
+  if (id !== chosen && members.size >= groupedFrom) {
+    order = [];
+    link.ended = 0; // read its neighbours now
+  }
   chosen = id;
   $('detail').hidden = !id;
   explain();

@@ -42,7 +42,8 @@ class Routes(ApiCase):
         self.until(lambda: self.api("GET", "/history")["samples"] and self.request("GET", "/ready")[0] == 200)
         other = self.api("GET", "/health", node=2)["id"]
         for target in ("/", "/health", "/ready", f"/members?explain={other}", "/services", "/probes", "/keys", "/metrics", "/sd",
-                       "/topic-stats", "/maps/flags", "/maps/flags/k", "/ttl/flags/k", "/counters/flags/c"):
+                       "/topic-stats", "/maps/flags", "/maps/flags/k", "/ttl/flags/k", "/counters/flags/c", "/live", "/changes",
+                       f"/probes?around={other}", f"/members?id={other[:6]}&impaired=no"):
             self.api("GET", target)
         self.api("POST", "/restore/sessions", self.api("GET", "/backup/flags")[10:])
         for target in ("/entries/e", "/labels/zone", "/maintenance/job", "/services/job", "/maps/flags/k", "/counters/flags/c",

@@ -293,7 +293,19 @@ class ScriptedAnswers(PageCase):
 
     def test_the_page_works_without_the_list_of_services(self):
         self.show(troubled(), statuses={"services": 404})
-        self.says(r"lab07 has been dead for 3 min; web on lab04 is critical\.")
+        self.says(r"lab07 has been dead for 3 min; web on lab04 has been critical for 2 min\.")
+
+    def test_one_change_among_300_members_fetches_only_that_change(self):
+        self.show(cluster(300))
+        self.says("All is well: 300 .*")
+        before = self.api.bytes_sent
+        self.change(cluster(300, lab07={"state": "dead", "in_state_s": 190}))
+        self.says(r"lab07 has been dead for 3 min\.")
+        self.change(cluster(299))
+        self.says("All is well: 299 .*")
+        self.click("#members button")
+        self.until(lambda: "Probed by" in self.shown("#facts dt"), "the details name the probing member")
+        self.assertLess(self.api.bytes_sent - before, before / 8)
 
     def test_maps_are_listed_with_their_replicas_fill_level_and_progress(self):
         self.show(troubled(), maps=rebalancing_maps(400), safe_to_stop=False)
@@ -312,7 +324,7 @@ class ScriptedAnswers(PageCase):
         self.says(r"Calls to flags may fail\.")
 
     def test_the_page_shows_no_figures_if_only_a_proxy_answers(self):
-        self.show(troubled(), statuses=dict.fromkeys(["health", "services", "probes", "history", "events"], 503))
+        self.show(troubled(), statuses=dict.fromkeys(["health", "changes", "probes", "history", "events"], 503))
         self.says(r"No connection to the node\.")
         self.sees("#cluster")
 

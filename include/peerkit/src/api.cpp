@@ -11,6 +11,7 @@
 #include <peerkit/http_api/detail/listings.ipp>
 #include <peerkit/http_api/detail/map_feeds.ipp>
 #include <peerkit/http_api/detail/member_choice.ipp>
+#include <peerkit/http_api/detail/member_lists.ipp>
 #include <peerkit/http_api/detail/member_survey.ipp>
 #include <peerkit/http_api/detail/node_api.ipp>
 #include <peerkit/http_api/detail/node_health.ipp>

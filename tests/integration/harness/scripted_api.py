@@ -7,6 +7,7 @@ import json
 import queue
 import threading
 import time
+import urllib.parse
 from typing import Any
 
 Json = dict[str, Any]
@@ -52,6 +53,8 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
     def reset(self, members: list[Json], **health: Any) -> None:
         self.members, self.health = members, health
         self.samples: list[Json] = []
+        self.sent: dict[str, list[Json]] = {}  # the members behind each cursor
+        self.bytes_sent = 0  # of JSON documents
         self.statuses: dict[str, int] = {}  # routes that answer with an error
         self.history_may_answer.set()
         with self.lock:
@@ -78,9 +81,9 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
         line = f"{kind}  {name} [0123456789abcdef]  {text}"
         self.send("event", {"time": now, "event": kind, "name": name, "text": line} | fields)
 
-    def services(self) -> list[Json]:
+    def services(self, members: list[Json]) -> list[Json]:
         listed = []
-        for one in self.members:
+        for one in members:
             for offered in one["services"] if one["state"] != "left" else []:
                 entry = offered | {"member": one["name"], "id": one["id"], "state": one["state"]}
                 if one["state"] == "dead":
@@ -88,11 +91,24 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
                 listed.append(entry | {"usable": entry["health"] != "critical"})
         return listed
 
-    def document(self, route: str) -> Json:
-        if route == "services":
-            return {"services": self.services()}
+    def changes(self, since: str) -> Json:
+        members, cursor = list(self.members), str(time.monotonic_ns())
+        known = {m["id"]: m for m in self.sent.get(since, [])}
+        changed = [m for m in members if known.pop(m["id"], None) != m]
+        self.sent[cursor] = members
+        document = {"complete": since not in self.sent, "removed": list(known), "members": changed,
+                    "services": self.services(changed), "cursor": cursor}  # fmt: skip
+        return document | ({} if since in self.sent else {"candidates": self.health.get("candidates", [])})
+
+    def document(self, route: str, parameters: dict[str, str]) -> Json:
+        if route == "changes":
+            return self.changes(parameters.get("since", ""))
         if route == "probes":
-            return {"order": sorted(m["id"] for m in self.members if m["state"] in ("alive", "suspect"))}
+            ring = sorted(m["id"] for m in self.members if m["state"] in ("alive", "suspect"))
+            if "around" in parameters:
+                at = ring.index(parameters["around"])
+                ring = [ring[(at + step) % len(ring)] for step in (-1, 0, 1)]
+            return {"order": ring}
         if route == "history":
             self.history_may_answer.wait()
             return {"every_s": 5, "samples": self.samples}
@@ -103,7 +119,7 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
             return {"text": "the explanation"}
         return {
             "status": "ok", "id": member(1)["id"], "name": "lab01", "network": "shop", "open": False,
-            "uptime_s": 7200, "members": self.members, "candidates": [], "troubles": [],
+            "uptime_s": 7200, "troubles": [],
         } | self.health  # fmt: skip
 
 
@@ -120,7 +136,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
 
     def do_GET(self) -> None:
-        api, route = self.server, self.path[1:].partition("?")[0]
+        api, (route, _, query) = self.server, self.path[1:].partition("?")
         try:
             if route in api.statuses:
                 self.begin(api.statuses[route], "application/json")
@@ -137,7 +153,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 while text := stream.get():
                     self.wfile.write(text.encode())
             else:
-                document = json.dumps(api.document(route)).encode()
+                document = json.dumps(api.document(route, dict(urllib.parse.parse_qsl(query)))).encode()
+                api.bytes_sent += len(document)
                 self.begin(200, "application/json")
                 self.wfile.write(document)
         except ConnectionError:

@@ -312,7 +312,7 @@ TEST_CASE("a port for metrics has no other routes") {
                 .value();
     s.api->serve(*s.a);
     CHECK(has(s.ask("GET /metrics"), "process_start_time_seconds"));
-    CHECK(has(s.ask("GET /members"), "; there are /health, /keys, /metrics, /ready, /sd\""));
+    CHECK(has(s.ask("GET /members"), "; there are /health, /keys, /live, /metrics, /ready, /sd\""));
     CHECK(has(s.ask("PUT /labels/a", "b"), " 404 "));
     CHECK(s.ask("GET /health").ends_with("\r\n{\"status\":\"ok\"}\n"));
 }

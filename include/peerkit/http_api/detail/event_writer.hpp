@@ -8,13 +8,14 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/impairment.hpp>
+#include <peerkit/gossip/member_view.hpp>
+#include <peerkit/gossip/members/shared_bytes.hpp>
 #include <peerkit/net/node_base.hpp>
 
-#include <functional>
-#include <map>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -48,16 +49,19 @@ public:
     /// Returns the name of a member; if it is not known, the id in hexadecimal digits.
     [[nodiscard]] PEERKIT_DECL std::string name_of(short_id member) const;
 
-    /// Notes what a member announces now. `follow` does that for other members; there is no event for the node itself.
-    PEERKIT_DECL void observe(member_info const& member);
-    /// Returns how long a service of a member has had its health, as far as this object has observed it.
-    [[nodiscard]] PEERKIT_DECL duration health_age(member_info const& member, std::string_view service) const;
+    /// Notes what a member of a snapshot announces now. `follow` does that for other members; there is no event for the
+    /// node itself.
+    PEERKIT_DECL void observe(gossip::member_view const& member, time_point now);
+    /// Returns when a member's service got its present health, as far as this object has observed it.
+    [[nodiscard]] PEERKIT_DECL time_point health_since(gossip::member_view const& member,
+                                                       std::string_view service) const;
 
 private:
     struct observed {
-        description about;
+        membership::shared_bytes record; ///< shared with the node's member table
         gossip::impairment impairment{};
-        std::map<std::string, time_point, std::less<>> health_since; ///< by service
+        time_point first_seen{};
+        std::vector<std::pair<std::string, time_point>> health_changes; ///< of the services that changed since then
     };
 
     struct naming {

@@ -46,9 +46,9 @@ inline std::pair<std::string_view, std::string_view> cause_words(gossip::cause w
     }
 }
 
-inline void add_service_changes(node_base const& by, member_info const& member, description const& before,
-                                std::vector<std::string>& to) {
-    for (service const& now : member.about.services) {
+inline void add_service_changes(node_base const& by, node_id const& id, description const& before,
+                                description const& member, std::vector<std::string>& to) {
+    for (service const& now : member.services) {
         service const* const was = before.find_service(now.name);
         std::string line = now.name + " on " + member.name;
         if (was == nullptr) to.push_back(line + " was added");
@@ -59,12 +59,11 @@ inline void add_service_changes(node_base const& by, member_info const& member, 
         if (earlier == now.health) continue;
         line.append(" is ").append(now.health == service_health::unknown ? "unchecked" : to_string(now.health));
         if (earlier != service_health::unknown) line.append(", was ").append(to_string(earlier));
-        std::string const reason = health_reason(by, member.id, now);
+        std::string const reason = health_reason(by, id, now);
         to.push_back(reason.empty() ? line : line.append(": ").append(reason));
     }
     for (service const& was : before.services) {
-        if (member.about.find_service(was.name) == nullptr)
-            to.push_back(was.name + " on " + member.name + " was removed");
+        if (member.find_service(was.name) == nullptr) to.push_back(was.name + " on " + member.name + " was removed");
     }
 }
 
@@ -81,10 +80,10 @@ inline void add_name_changes(std::string const& kind, std::vector<std::string> c
 }
 
 /// One sentence for each difference between what a member announced before and what it announces now.
-inline std::vector<std::string> changes_of(node_base const& by, member_info const& member, description const& before) {
-    description const& now = member.about;
+inline std::vector<std::string> changes_of(node_base const& by, node_id const& id, description const& before,
+                                           description const& now) {
     std::vector<std::string> all;
-    add_service_changes(by, member, before, all);
+    add_service_changes(by, id, before, now, all);
     for (label const& one : now.labels) {
         auto const was = before.label_value(one.key);
         if (was == one.value) continue;
@@ -122,11 +121,13 @@ PEERKIT_DECL void event_writer::follow(node_base const& of, gossip::event const&
     if (!what.subject) return;
     short_id const subject = what.subject.short_id();
     if (what.kind == event_kind::member_removed) members_.erase(removed_ = subject);
-    auto const member = of.find(what.subject);
+    gossip::member_snapshot const latest = of.current_snapshot(gossip::snapshot_scope::members);
+    auto const member = latest.find(what.subject);
     if (!member) return;
+    std::string const name{member->record().name()};
     auto const known = names_.find(subject);
-    if (member->incarnation != limits::last_incarnation || known == names_.end()) {
-        remember(what.subject, member->name);
+    if (member->incarnation() != limits::last_incarnation || known == names_.end()) {
+        remember(what.subject, name);
     } else if (naming& was = known->second;
                !was.former.empty() && system_steady_clock{}.now() - was.changed < std::chrono::minutes{1}) {
         // A revocation has no name that people know. Nor has the program that joins with the identity to send it.
@@ -135,33 +136,43 @@ PEERKIT_DECL void event_writer::follow(node_base const& of, gossip::event const&
     if (what.kind == event_kind::member_up) members_.erase(subject);
     if (what.kind != event_kind::member_up && what.kind != event_kind::member_updated) return;
     if (auto const before = members_.find(subject); before != members_.end()) {
-        changes_ = detail::changes_of(of, *member, before->second.about);
-        if (gossip::impairment const was = before->second.impairment; member->impairment != was) {
-            bool const has_recovered = member->impairment == gossip::impairment::none;
-            changes_.push_back(member->name + (has_recovered ? " is no longer " : " is ") +
-                               std::string{to_string(has_recovered ? was : member->impairment)});
+        changes_ = detail::changes_of(of, what.subject,
+                                      wire::record_view::trusted(before->second.record.bytes()).to_description(),
+                                      member->record().to_description());
+        if (gossip::impairment const was = before->second.impairment; member->impairment() != was) {
+            bool const has_recovered = member->impairment() == gossip::impairment::none;
+            changes_.push_back(name + (has_recovered ? " is no longer " : " is ") +
+                               std::string{to_string(has_recovered ? was : member->impairment())});
         }
     }
-    observe(*member);
+    observe(*member, of.now());
 }
 
-PEERKIT_DECL void event_writer::observe(member_info const& member) {
-    observed& known = members_[member.id.short_id()];
-    std::erase_if(known.health_since, [&](auto const& one) {
-        service const* const now = member.about.find_service(one.first);
-        return now == nullptr || now->health != known.about.find_service(one.first)->health;
-    });
-    for (service const& one : member.about.services)
-        known.health_since.try_emplace(one.name, system_steady_clock{}.now());
-    known.about = member.about;
-    known.impairment = member.impairment;
+PEERKIT_DECL void event_writer::observe(gossip::member_view const& member, time_point now) {
+    observed& known = members_[member.short_id()];
+    known.impairment = member.impairment();
+    membership::shared_bytes const before = std::exchange(known.record, member.snapshot_row()->record_bytes);
+    if (!before) known.first_seen = now;
+    if (!before || before == known.record) return;
+    auto const had = wire::record_view::trusted(before.bytes()).services();
+    decltype(known.health_changes) changes;
+    for (wire::service_view const& service : member.record().services()) {
+        bool const is_same = std::any_of(had.begin(), had.end(), [&](wire::service_view const& was) {
+            return was.name == service.name && was.health == service.health;
+        });
+        time_point const since = is_same ? health_since(member, service.name) : now;
+        if (since != known.first_seen) changes.emplace_back(service.name, since);
+    }
+    known.health_changes = std::move(changes);
 }
 
-PEERKIT_DECL duration event_writer::health_age(member_info const& member, std::string_view service) const {
-    auto const known = members_.find(member.id.short_id());
-    if (known == members_.end()) return member.in_state;
-    auto const since = known->second.health_since.find(service);
-    return since == known->second.health_since.end() ? duration{} : system_steady_clock{}.now() - since->second;
+PEERKIT_DECL time_point event_writer::health_since(gossip::member_view const& member, std::string_view service) const {
+    auto const known = members_.find(member.short_id());
+    if (known == members_.end()) return member.since();
+    for (auto const& [name, since] : known->second.health_changes) {
+        if (name == service) return since;
+    }
+    return known->second.first_seen;
 }
 
 PEERKIT_DECL void event_writer::remember(node_id const& id, std::string name) {

@@ -11,8 +11,8 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/http/detail/http_server.hpp>
+#include <peerkit/http_api/detail/member_choice.hpp>
 #include <peerkit/net/node_base.hpp>
-#include <peerkit/net/node_config.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -35,8 +35,11 @@ public:
     };
 
     /// @param by points to null once the node must not be used any more
-    member_survey(std::shared_ptr<node_ref const> by, std::vector<member_info> members, question asked, http_stream to)
-        : by_{std::move(by)}, members_{std::move(members)}, asked_{std::move(asked)}, to_{std::move(to)} {}
+    member_survey(std::shared_ptr<node_ref const> by, gossip::member_snapshot cluster, member_choice const& choice,
+                  question asked, http_stream to)
+        : by_{std::move(by)}, cluster_{std::move(cluster)}, asked_{std::move(asked)}, to_{std::move(to)} {
+        choice.for_each(cluster_, [this](gossip::member_view const& member) { members_.push_back(member); });
+    }
 
     PEERKIT_DECL void begin();
 
@@ -46,10 +49,11 @@ private:
     /// Runs only once the client has accepted the earlier lines, which bounds the memory for responses.
     PEERKIT_DECL void fill_window();
     PEERKIT_DECL void write_line(json_writer line);
-    PEERKIT_DECL void take(member_info const& from, result<std::vector<std::byte>> const& answer);
+    PEERKIT_DECL void take(gossip::member_view const& from, result<std::vector<std::byte>> const& answer);
 
     std::shared_ptr<node_ref const> by_;
-    std::vector<member_info> members_;
+    gossip::member_snapshot cluster_;
+    std::vector<gossip::member_view> members_; ///< of `cluster_`
     question asked_;
     http_stream to_;
     std::size_t next_ = 0;

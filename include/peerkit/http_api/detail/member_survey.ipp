@@ -16,8 +16,8 @@ PEERKIT_DECL void member_survey::begin() {
 
 PEERKIT_DECL void member_survey::fill_window() {
     while (*by_ && next_ < std::min(members_.size(), ended_ + most_at_once) && to_.open()) {
-        member_info const& member = members_[next_++];
-        (*by_)->request(member.id, asked_.topic, as_bytes(asked_.payload), asked_.timeout,
+        gossip::member_view const& member = members_[next_++];
+        (*by_)->request(member.id(), asked_.topic, as_bytes(asked_.payload), asked_.timeout,
                         [self = shared_from_this(), &member](result<std::vector<std::byte>> const& answer) {
                             self->take(member, answer);
                         });
@@ -28,13 +28,13 @@ PEERKIT_DECL void member_survey::write_line(json_writer line) {
     to_.write(std::move(line.close('}')).text() + '\n', [self = shared_from_this()] { self->fill_window(); });
 }
 
-PEERKIT_DECL void member_survey::take(member_info const& from, result<std::vector<std::byte>> const& answer) {
+PEERKIT_DECL void member_survey::take(gossip::member_view const& from, result<std::vector<std::byte>> const& answer) {
     json_writer out;
     // A member that has no handler, or one that fails, has received the request as well.
     bool const reached = answer || answer.error() == gossip::gossip_error::request_refused ||
                          answer.error() == gossip::gossip_error::request_failed;
-    out.open('{').field("name", from.name).field("id", from.id.to_string()).field("reached", reached);
-    auto const known = *by_ ? (*by_)->explain(from.id) : std::nullopt;
+    out.open('{').field("name", from.record().name()).field("id", from.id().to_string()).field("reached", reached);
+    auto const known = *by_ ? (*by_)->explain(from.id()) : std::nullopt;
     if (known && known->path.kind == gossip::path_kind::relayed) out.field("relay", known->relay.name);
     if (!answer) {
         out.field("error", answer.error().message());

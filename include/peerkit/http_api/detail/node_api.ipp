@@ -6,18 +6,19 @@
 #include <peerkit/core/description_edit.hpp>
 #include <peerkit/core/detail/http_fields.hpp>
 #include <peerkit/core/detail/json_writer.hpp>
-#include <peerkit/core/detail/name_list.hpp>
 #include <peerkit/core/detail/parameter_reader.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/metrics_writer.hpp>
 #include <peerkit/http/detail/http_server.hpp>
 #include <peerkit/http_api/detail/api_listeners.hpp>
 #include <peerkit/http_api/detail/api_router.hpp>
+#include <peerkit/http_api/detail/change_cursors.hpp>
 #include <peerkit/http_api/detail/data_routes.hpp>
 #include <peerkit/http_api/detail/event_followers.hpp>
 #include <peerkit/http_api/detail/event_writer.hpp>
 #include <peerkit/http_api/detail/listings.hpp>
 #include <peerkit/http_api/detail/member_choice.hpp>
+#include <peerkit/http_api/detail/member_lists.hpp>
 #include <peerkit/http_api/detail/member_survey.hpp>
 #include <peerkit/http_api/detail/node_health.hpp>
 #include <peerkit/http_api/detail/node_json.hpp>
@@ -25,13 +26,13 @@
 #include <peerkit/http_api/node_api.hpp>
 #include <peerkit/io/detail/system.hpp>
 #include <peerkit/io/detail/tasks.hpp>
-#include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_metrics.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/steady_timer.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <deque>
 #include <numeric>
@@ -71,15 +72,30 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         if (refusal && refusal->status == 401) add_challenge(response); // the token would have shown more
         return response;
     }
+    [[nodiscard]] http_response liveness(std::optional<api_refusal> const& refusal) const {
+        bool const is_well = health(health_detail::verdict).well;
+        return verdict(is_well, is_well ? R"({"status":"ok"})" : R"({"status":"leaving"})", refusal);
+    }
+    /// Whether the header `Prefer` has `return=minimal` (RFC 7240).
+    [[nodiscard]] static bool prefers_minimal(api_call const& call) noexcept {
+        for (std::string_view list = call.request.header("prefer"); !list.empty();) {
+            if (peerkit::detail::equals_folded(peerkit::detail::take_part(list, ','), "return=minimal")) return true;
+        }
+        return false;
+    }
+    [[nodiscard]] static http_response varying_by_preference(http_response response) {
+        response.headers.emplace_back("Vary", "Prefer");
+        return response;
+    }
     void add_probes() {
+        routes.add_public("/live", [this](api_call const&, http_responder to) { to(liveness(std::nullopt)); });
         routes.add_public("/health", [this](api_call const& call, http_responder to) {
-            node_health const now = health();
-            if (auto const no = routes.refuse_access(call); no || only_metrics)
-                return to(verdict(now.well, now.well ? R"({"status":"ok"})" : R"({"status":"leaving"})", no));
-            to(api_document(now.well ? 200 : 503, to_json(now)));
+            if (auto const no = routes.refuse_access(call); no || only_metrics) return to(liveness(no));
+            node_health const now = health(prefers_minimal(call) ? health_detail::summary : health_detail::full);
+            to(varying_by_preference(api_document(now.well ? 200 : 503, to_json(now))));
         });
         routes.add_public("/ready", [this](api_call const& call, http_responder to) {
-            node_health now = health();
+            node_health now = health(health_detail::verdict);
             if (!now.well) now.hindrances.insert(now.hindrances.begin(), "this node is leaving the cluster");
             bool const is_ready = now.hindrances.empty();
             if (auto const no = routes.refuse_access(call))
@@ -89,7 +105,9 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     }
     void add_metrics() {
         on("GET", "/keys", [this](api_call const&) { return json(keys()); });
-        on("GET", "/sd", [this](api_call const& call) { return json(targets(call)); });
+        on("GET", "/sd", [this](api_call const& call) {
+            return json(lists().scrape_targets({call.client.called, servers.front().port()}));
+        });
         on("GET", "/metrics", [this](api_call const& call) {
             std::string_view const accept = call.request.header("accept");
             metrics_format const format = accepted_metrics(accept);
@@ -99,7 +117,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             return http_response{200, std::string{content_type(format)}, {}, std::move(text)};
         });
     }
-    /// Returns the page as one HTML document. It needs no other files. It reads `health`, `services`, `members`,
+    /// Returns the page as one HTML document. It needs no other files. It reads `health`, `changes`, `members`,
     /// `probes`, `history` and `events`, relative to its own address. If the node does not answer for a few seconds,
     /// the page marks everything that it shows as out of date.
     [[nodiscard]] static std::string page() {
@@ -127,7 +145,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         routes.add(
             "GET", "/entries", [this](api_call const& call, http_responder to) { entries(call, std::move(to)); },
             api_parameters::own);
-        on("GET", "/probes", [this](api_call const&) { return json(probes()); });
+        on("GET", "/changes", [this](api_call const& call) { return changes(call); }, api_parameters::own);
+        on("GET", "/probes", [this](api_call const& call) { return probes(call); }, api_parameters::own);
         on("GET", "/history", [this](api_call const&) { return json(history()); });
         routes.add("GET", "/events", [this](api_call const& call, http_responder to) {
             std::string hidden;
@@ -186,81 +205,36 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             api_parameters::own);
     }
 
-    [[nodiscard]] node_health health() const {
-        node_health now = health_of(node());
+    [[nodiscard]] node_health health(health_detail wanted) const {
+        node_health now = health_of(node(), wanted);
         now.uptime = std::chrono::duration_cast<std::chrono::seconds>(clock::now() - started);
         held.add_health(now);
         if (complete) complete(now);
         return now;
     }
-    [[nodiscard]] std::vector<member_info> chosen(member_choice const& by) const {
-        return by.nearest != 0 ? node().nearest(by.nearest, by.query) : node().members(by.query);
-    }
-    /// A revocation has no name that people know, so the name before it is shown if this node has seen it.
-    void restore_name(node_id const& revoked, std::string& name) const {
-        std::string known = events.name_of(revoked.short_id());
-        if (known != to_string(revoked.short_id())) name = std::move(known);
-    }
+    [[nodiscard]] detail::member_lists lists() const { return {node(), events}; }
     [[nodiscard]] http_response members(api_call const& call) const {
         parameter_reader from{call.target};
         member_choice const choice = member_choice::read(from);
         if (auto const fault = from.finish()) return api_error(400, fault->why);
-        if (choice.explain) {
-            auto why = node().explain(choice.explain);
-            if (!why) return api_error(404, "unknown member");
-            if (why->revoked) restore_name(why->id, why->name);
-            return json(to_json(*why));
-        }
-        json_writer out;
-        out.open('{').key("members").open('[');
-        for (member_info& one : chosen(choice)) {
-            if (one.incarnation == limits::last_incarnation) restore_name(one.id, one.name);
-            write_json(out, one);
-        }
-        out.close(']');
-        if (!choice.query.departed) {
-            gossip::member_query departed = choice.query;
-            departed.departed = true;
-            out.key("not_shown").open('{');
-            for (auto const hidden : {membership::member_state::dead, membership::member_state::left}) {
-                departed.where = [hidden](gossip::member_view const& m) { return m.state() == hidden; };
-                out.field(to_string(hidden), node().ids(departed).size());
-            }
-            out.close('}');
-        }
-        return json(std::move(out.close('}')).text());
+        if (!choice.explain) return json(lists().members(choice));
+        auto explained = lists().explanation(choice.explain);
+        return explained ? json(std::move(*explained)) : api_error(404, "unknown member");
     }
     [[nodiscard]] http_response services(api_call const& call) {
         parameter_reader from{call.target};
         member_choice choice = member_choice::read(from);
         if (choice.explain) from.refuse("explain", "applies only to /members");
         if (auto const fault = from.finish()) return api_error(400, fault->why);
-        bool const only_usable = std::exchange(choice.query.passing, false);
-        bool const with_left = std::exchange(choice.query.departed, true);
         observe_self();
-        json_writer out;
-        out.open('{').key("services").open('[');
-        for (member_info const& member : chosen(choice)) {
-            if (member.state == membership::member_state::left && !with_left) continue;
-            for (service const& one : member.about.services) {
-                bool const named = choice.query.service.empty() || in_name_list(choice.query.service, one.name);
-                if (named && (!only_usable || is_usable(node(), member, one))) write_service(out, member, one);
-            }
-        }
-        return json(std::move(out.close(']').close('}')).text());
+        return varying_by_preference(json(lists().services(std::move(choice), prefers_minimal(call))));
     }
-    void write_service(json_writer& out, member_info const& member, service const& one) const {
-        bool const gone = member.state > membership::member_state::suspect;
-        std::string const reason = member.state == membership::member_state::dead ? "its member is dead"
-                                   : gone                                         ? "its member has left"
-                                          : health_reason(node(), member.id, one);
-        duration const age = gone ? member.in_state : events.health_age(member, one.name);
-        out.open('{').field("name", one.name).field("member", member.name).field("id", member.id.to_string());
-        out.field("state", to_string(member.state)).field("address", member.endpoint.address.to_string());
-        out.field("port", one.port).field("health", to_string(gone ? service_health::critical : one.health));
-        if (!reason.empty()) out.field("reason", reason);
-        out.field("since_s", std::chrono::duration_cast<std::chrono::seconds>(age).count());
-        out.field("usable", is_usable(node(), member, one)).field("info", one.info).close('}');
+    [[nodiscard]] http_response changes(api_call const& call) {
+        parameter_reader from{call.target};
+        std::string_view const since = from.text("since").value_or("");
+        if (auto const fault = from.finish()) return api_error(400, fault->why);
+        observe_self();
+        return json(lists().changes(cursors, since));
     }
     void entries(api_call const& call, http_responder to) const {
         if (auto const no = routes.refuse_reading(call)) return to(api_error(no->status, no->why));
@@ -269,25 +243,33 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         node_id const member = from.id("member").value_or(node_id{});
         bool const departed = from.flag("departed");
         if (auto const fault = from.finish()) return to(api_error(400, fault->why));
-        if (member && !node().find(member)) return to(api_error(404, "unknown member"));
-        detail::send_entries(served, member ? std::vector{member} : node().ids({.departed = departed}), prefix,
-                             std::move(to));
+        gossip::member_snapshot const cluster = node().current_snapshot(gossip::snapshot_scope::members);
+        if (member && !cluster.find(member)) return to(api_error(404, "unknown member"));
+        if (member) return detail::send_entries(served, {member}, prefix, std::move(to));
+        std::vector<node_id> owners;
+        cluster.for_each_entry(prefix, {.departed = departed}, [&](gossip::member_view const& owner, auto, auto) {
+            if (owners.empty() || owners.back() != owner.id()) owners.push_back(owner.id());
+        });
+        detail::send_entries(served, std::move(owners), prefix, std::move(to));
     }
-    /// If this node announces no port, it lists itself where the client has just reached it.
-    [[nodiscard]] std::string targets(api_call const& call) const {
-        std::vector<member_info> all = node().members();
-        for (member_info& member : all) {
-            if (!member.is_self || member.about.api_port != 0) continue;
-            member.endpoint.address = call.client.called;
-            member.about.api_port = servers.front().port();
+    [[nodiscard]] http_response probes(api_call const& call) const {
+        parameter_reader from{call.target};
+        auto const around = from.id("around");
+        if (auto const fault = from.finish()) return api_error(400, fault->why);
+        std::vector<node_id> ring = node().probing_order();
+        if (around) {
+            auto const at = std::ranges::find(ring, *around);
+            if (at == ring.end()) {
+                ring.clear();
+            } else if (ring.size() > 3) {
+                std::rotate(ring.begin(), (at == ring.begin() ? ring.end() : at) - 1, ring.end());
+                ring.resize(3);
+            }
         }
-        return scrape_targets(all);
-    }
-    [[nodiscard]] std::string probes() const {
         json_writer out;
         out.open('{').key("order").open('[');
-        for (node_id const& id : node().probing_order()) out.value(id.to_string());
-        return std::move(out.close(']').close('}')).text();
+        for (node_id const& id : ring) out.hex(id.bytes);
+        return json(std::move(out.close(']').close('}')).text());
     }
     [[nodiscard]] std::string keys() const {
         json_writer out;
@@ -312,7 +294,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         if (auto const fault = from.finish()) return to(api_error(400, fault->why));
         if (auto const ok = wire::check_topic(call.below); !ok) return to(api_error(400, ok.error().message()));
         auto const survey = std::make_shared<member_survey>(
-            served, chosen(choice),
+            served, node().current_snapshot(gossip::snapshot_scope::links), choice,
             member_survey::question{std::move(call.below), std::move(call.request.body), patience},
             to.stream({200, "application/x-ndjson", {}, {}}));
         survey->begin();
@@ -328,7 +310,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         }
     }
     void observe_self() {
-        if (auto const self = node().find(node().id())) events.observe(*self);
+        gossip::member_snapshot const cluster = node().current_snapshot(gossip::snapshot_scope::members);
+        if (auto const self = cluster.self()) events.observe(*self, node().now());
     }
     void tell(gossip::event const& what) {
         events.follow(node(), what);
@@ -337,7 +320,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         events.fields(out, what);
         out.field("text", events.text(what));
         if (what.subject) {
-            if (auto const member = node().find(what.subject)) write_json(out.key("member"), *member);
+            gossip::member_snapshot const cluster = node().current_snapshot(gossip::snapshot_scope::links);
+            if (auto const member = cluster.find(what.subject)) write_json(out.key("member"), *member, node().now());
         }
         bool const of_entry =
             what.kind == gossip::event_kind::entry_changed || what.kind == gossip::event_kind::entry_erased;
@@ -366,6 +350,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         samples.push_back(std::move(out.close('}')).text());
         followers.publish_now("sample", samples.back());
         held.keep_alive();
+        cursors.expire(node().now());
         sample_in(sample_every);
     }
     void sample_in(std::chrono::seconds wait) {
@@ -380,6 +365,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     detail::data_routes held;
     event_followers followers;
     event_writer events;
+    detail::change_cursors cursors{static_cast<std::uint64_t>(detail::wall_clock_ms())};
     std::deque<std::string> samples;
     asio::steady_timer sampler;
     std::function<void(node_health&)> complete;

@@ -5,6 +5,7 @@
 
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_config.hpp>
 #include <peerkit/node/discovery_report.hpp>
@@ -27,15 +28,24 @@ struct map_health {
     data::map_status status{};
 };
 
+/// How much of a `node_health` the client asked for.
+enum class health_detail : std::uint8_t {
+    verdict, ///< only `well` and `hindrances` count, as for `GET /live` and `GET /ready`
+    summary, ///< all but the lists of members and candidates, whose size grows with the cluster
+    full,    ///< everything
+};
+
 /// A snapshot of a node's health. `node_api::on_health` lets a program amend it before it is sent.
 struct node_health {
+    health_detail detail = health_detail::full;
     bool well = false;     ///< the node runs and is not leaving
     std::string network{}; ///< name of the network; empty: not reported
     bool open = false;     ///< the network has no key
     std::chrono::seconds uptime{};
     std::uint64_t refused = 0; ///< number of packets and messages that the node refused
-    std::vector<member_info> members{};
-    std::vector<candidate_info> candidates{};
+    gossip::member_snapshot members{};
+    time_point taken_at{};                    ///< on the node's clock
+    std::vector<candidate_info> candidates{}; ///< only with `health_detail::full`
     memory_status memory{};
     std::vector<std::string> troubles{};   ///< messages for the current connectivity problems
     std::vector<std::string> hindrances{}; ///< those that will not clear by themselves; any makes the node unready
@@ -64,12 +74,12 @@ struct node_health {
 /// health.network = "peerkit";
 /// answer(health.well ? 200 : 503, net::to_json(health));
 /// @endcode
-[[nodiscard]] PEERKIT_DECL node_health health_of(node_base const& of);
+[[nodiscard]] PEERKIT_DECL node_health health_of(node_base const& of, health_detail wanted = health_detail::full);
 
 /// Returns the health as JSON, as `GET /health` does:
 /// @code{.json}
 /// {"status":"ok","id":"..","name":"a","incarnation":1,"network":"peerkit","open":false,"uptime_s":7,
-///  "counts":{"alive":2,"suspect":0,"dead":0,"left":0},"refused":0,"load_factor":1,
+///  "counts":{"alive":2,"suspect":0,"dead":0,"left":0},"impaired":0,"refused":0,"load_factor":1,
 ///  "members":[{"name":"a","id":"..","state":"alive","self":true,"endpoint":"127.0.0.1:9000",
 ///              "addresses":["127.0.0.1:9000"],"api_port":8000,..},..],
 ///  "memory":{"store":"file","recalled":3,"left_out":0,"saves":7},

@@ -8,7 +8,6 @@
 #include <peerkit/http_api/detail/node_json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <numeric>
 #include <string_view>
@@ -21,6 +20,23 @@ namespace detail {
 inline void write_texts(json_writer& out, std::string_view name, std::vector<std::string> const& texts) {
     out.key(name).open('[');
     for (std::string const& text : texts) out.value(text);
+    out.close(']');
+}
+
+[[nodiscard]] inline std::size_t count_impaired(gossip::member_snapshot const& members) noexcept {
+    auto const count = [&](membership::fitness level) {
+        return members.index().find(membership::term::any(), level, level).size();
+    };
+    return count(membership::fitness::impaired) + count(membership::fitness::suspected_and_impaired);
+}
+
+inline void write_lists(json_writer& out, node_health const& health) {
+    out.reserve(health.members.size() * typical_member_json_bytes);
+    out.key("members").open('[');
+    health.members.for_each({.departed = true},
+                            [&](gossip::member_view const& member) { write_json(out, member, health.taken_at); });
+    out.close(']').key("candidates").open('[');
+    for (candidate_info const& candidate : health.candidates) write_json(out, candidate);
     out.close(']');
 }
 
@@ -71,13 +87,16 @@ PEERKIT_DECL std::vector<peerkit::node::discovery_finding> findings_besides(
     return report.findings();
 }
 
-PEERKIT_DECL node_health health_of(node_base const& of) {
+PEERKIT_DECL node_health health_of(node_base const& of, health_detail wanted) {
+    bool const is_full = wanted == health_detail::full;
     node_health made;
+    made.detail = wanted;
     made.well = of.check_accepting().has_value();
     gossip::counters const& counted = of.counters();
     made.refused = std::accumulate(counted.refusals.begin(), counted.refusals.end(), counted.malformed);
-    made.members = of.members();
-    made.candidates = of.candidates();
+    made.members = of.current_snapshot(is_full ? gossip::snapshot_scope::links : gossip::snapshot_scope::members);
+    made.taken_at = of.now();
+    if (is_full) made.candidates = of.candidates();
     made.memory = of.memory();
     made.load_factor = of.load_factor();
     std::vector<peerkit::node::trouble> const troubles = of.troubles();
@@ -85,7 +104,7 @@ PEERKIT_DECL node_health health_of(node_base const& of) {
         made.troubles.push_back(one.message());
         if (one.lasting) made.hindrances.push_back(one.message());
     }
-    if (!made.well || of.alive_count() > 1) return made;
+    if (wanted == health_detail::verdict || !made.well || of.alive_count() > 1) return made;
     made.alone.emplace();
     for (peerkit::node::discovery_finding const& finding : findings_besides(of.explain_discovery(), troubles))
         made.alone->push_back(finding.message());
@@ -95,24 +114,22 @@ PEERKIT_DECL node_health health_of(node_base const& of) {
 PEERKIT_DECL std::string to_json(node_health const& h) {
     json_writer out;
     out.open('{').field("status", h.well ? "ok" : "leaving");
-    std::array<std::size_t, 4> counts{};
-    for (member_info const& m : h.members) {
-        ++counts[static_cast<std::size_t>(m.state)];
-        if (m.is_self) out.field("id", m.id.to_string()).field("name", m.name).field("incarnation", m.incarnation);
-    }
+    if (auto const self = h.members.self())
+        out.key("id")
+            .hex(self->id().bytes)
+            .field("name", self->record().name())
+            .field("incarnation", self->incarnation());
     if (!h.network.empty()) out.field("network", h.network);
     out.field("open", h.open).field("uptime_s", h.uptime.count()).key("counts").open('{');
-    for (std::size_t i = 0; i < counts.size(); ++i)
-        out.field(membership::to_string(static_cast<membership::member_state>(i)), counts[i]);
-    out.close('}').field("refused", h.refused).field("load_factor", h.load_factor);
+    using enum membership::member_state;
+    for (auto const state : {alive, suspect, dead, left}) out.field(to_string(state), h.members.count(state));
+    out.close('}').field("impaired", detail::count_impaired(h.members));
+    out.field("refused", h.refused).field("load_factor", h.load_factor);
     out.key("memory").open('{').field("store", h.memory.store).field("recalled", h.memory.recalled);
     out.field("left_out", h.memory.left_out).field("saves", h.memory.saves);
     if (h.memory.trouble) out.field("trouble", h.memory.trouble->message());
-    out.close('}').key("members").open('[');
-    for (member_info const& m : h.members) write_json(out, m);
-    out.close(']').key("candidates").open('[');
-    for (candidate_info const& c : h.candidates) write_json(out, c);
-    out.close(']');
+    out.close('}');
+    if (h.detail == health_detail::full) detail::write_lists(out, h);
     if (!h.maps.empty()) detail::write_maps(out, h);
     if (!h.map_overviews.empty()) {
         out.field("safe_to_stop",

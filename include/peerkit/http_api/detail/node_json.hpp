@@ -6,16 +6,26 @@
 #include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/explanation.hpp>
+#include <peerkit/gossip/member_view.hpp>
 #include <peerkit/net/entry_watch.hpp>
 #include <peerkit/net/node_config.hpp>
 
+#include <cstddef>
 #include <string>
+#include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Writes a member as a JSON object: `{"name":"a","id":"..","state":"alive","self":true,..}`.
-PEERKIT_DECL void write_json(json_writer& out, member_info const& member);
+/// The size of a typical member's JSON object, rounded up, for `json_writer::reserve`.
+inline constexpr std::size_t typical_member_json_bytes = 600;
+
+/// Writes a member of a `gossip::member_snapshot` as a JSON object:
+/// `{"name":"a","id":"..","state":"alive","self":true,..}`.
+/// @param now on the node's clock
+/// @param name replaces the member's own, unless it is empty
+[[gnu::flatten]] PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& member, time_point now,
+                                              std::string_view name = {});
 /// Writes a candidate as a JSON object.
 PEERKIT_DECL void write_json(json_writer& out, candidate_info const& candidate);
 /// Writes an entry as a JSON object. A value that is not UTF-8 also appears as `value_base64`.

@@ -31,31 +31,34 @@ inline void write_path(json_writer& out, gossip::member_path const& path) {
 
 } // namespace detail
 
-PEERKIT_DECL void write_json(json_writer& out, member_info const& m) {
-    out.open('{').field("name", m.name).field("id", m.id.to_string());
-    out.field("state", membership::to_string(m.state)).field("self", m.is_self);
-    out.field("in_state_s", std::chrono::duration_cast<std::chrono::seconds>(m.in_state).count());
-    out.field("incarnation", m.incarnation).field("endpoint", m.endpoint.to_string());
-    if (m.incarnation == limits::last_incarnation) out.field("revoked", true);
-    if (m.impairment != gossip::impairment::none) out.field("impairment", to_string(m.impairment));
-    if (m.round_trip) out.field("round_trip_us", detail::microseconds(*m.round_trip));
-    if (m.heard_since) out.field("heard_since_ms", detail::milliseconds(*m.heard_since));
-    detail::write_path(out, m.path);
+PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& m, time_point now, std::string_view name) {
+    wire::record_view const record = m.record();
+    ip_endpoint const reached_at = m.endpoint();
+    out.open('{').field("name", name.empty() ? record.name() : name).key("id").hex(record.id().bytes);
+    out.field("state", membership::to_string(m.state())).field("self", m.is_self());
+    out.field("in_state_s", std::chrono::duration_cast<std::chrono::seconds>(now - m.since()).count());
+    out.field("incarnation", record.incarnation()).field("endpoint", reached_at);
+    if (record.incarnation() == limits::last_incarnation) out.field("revoked", true);
+    if (auto const reason = m.impairment(); reason != gossip::impairment::none)
+        out.field("impairment", to_string(reason));
+    if (auto const rtt = m.round_trip()) out.field("round_trip_us", detail::microseconds(rtt->smoothed));
+    if (auto const heard = m.last_heard(now)) out.field("heard_since_ms", detail::milliseconds(now - *heard));
+    detail::write_path(out, m.snapshot_row()->link.path);
     out.key("addresses").open('[');
-    if (m.endpoint) out.value(m.endpoint.to_string());
-    for (typed_address const& a : m.about.addresses) {
-        ip_endpoint const announced{a.address, a.port != 0 ? a.port : m.about.gossip_port};
-        if (announced != m.endpoint) out.value(announced.to_string());
+    if (reached_at) out.value(reached_at);
+    for (typed_address const& a : record.addresses()) {
+        ip_endpoint const announced{a.address, a.port != 0 ? a.port : record.gossip_port()};
+        if (announced != reached_at) out.value(announced);
     }
-    out.close(']').field("api_port", m.about.api_port).field("version", m.about.version);
+    out.close(']').field("api_port", record.api_port()).field("version", record.version());
     out.key("roles").open('[');
-    for (std::string const& role : m.about.roles) out.value(role);
+    for (std::string_view const role : record.roles()) out.value(role);
     out.close(']').key("capabilities").open('[');
-    for (std::string const& capability : m.about.capabilities) out.value(capability);
+    for (std::string_view const capability : record.capabilities()) out.value(capability);
     out.close(']').key("labels").open('{');
-    for (label const& l : m.about.labels) out.field(l.key, l.value);
+    for (wire::label_view const& l : record.labels()) out.field(l.key, l.value);
     out.close('}').key("services").open('[');
-    for (service const& s : m.about.services) {
+    for (wire::service_view const& s : record.services()) {
         out.open('{').field("name", s.name).field("port", s.port).field("info", s.info);
         out.field("health", peerkit::to_string(s.health)).field("version", s.version).close('}');
     }
@@ -64,16 +67,16 @@ PEERKIT_DECL void write_json(json_writer& out, member_info const& m) {
 
 PEERKIT_DECL void write_json(json_writer& out, candidate_info const& c) {
     out.open('{').field("name", c.name).field("sources", c.sources.to_string());
-    if (c.id) out.field("id", c.id.to_string());
+    if (c.id) out.key("id").hex(c.id.bytes);
     out.key("addresses").open('[');
-    for (ip_endpoint const& there : c.addresses) out.value(there.to_string());
+    for (ip_endpoint const& there : c.addresses) out.value(there);
     out.close(']').field("last", peerkit::node::to_string(c.last));
     if (c.why) out.field("why", c.why->message());
     out.close('}');
 }
 
 PEERKIT_DECL void write_json(json_writer& out, entry_info const& e) {
-    out.open('{').field("member", e.owner.to_string()).field("key", e.key).field("value", e.text());
+    out.open('{').key("member").hex(e.owner.bytes).field("key", e.key).field("value", e.text());
     if (find_invalid_utf8(e.text())) out.key("value_base64").base64(e.value);
     out.field("version", e.version).close('}');
 }

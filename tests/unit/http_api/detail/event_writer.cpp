@@ -2,6 +2,7 @@
 // Tests of how events are written.
 #include <peerkit/http_api/detail/event_writer.hpp>
 
+#include "unit/http_api/generated_members.hpp"
 #include "unit/net/nodes.hpp"
 
 #include <asio/io_context.hpp>
@@ -86,7 +87,8 @@ TEST_CASE("the event of an update says what has changed") {
         self.labels = {{"old", "1"}, {"zone", "a"}};
     }));
     REQUIRE(eventually(s.loop, [&] { return !s.a.find(s.b.id())->about.services.empty(); }));
-    writer.observe(*s.a.find(s.b.id()));
+    auto const cluster = s.a.snapshot();
+    writer.observe(*cluster.find(s.b.id()), s.a.now());
     s.a.on_event([&](event const& what) {
         writer.follow(s.a, what);
         if (what.kind != event_kind::member_updated) return;
@@ -109,17 +111,22 @@ TEST_CASE("the event of an update says what has changed") {
 
 TEST_CASE("the age of a service's health begins again when the health changes, and only then") {
     event_writer writer;
-    peerkit::net::member_info member;
-    member.id = id_of(1);
-    member.about.services = {{"sql", 5432}, {"web", 80}};
-    writer.observe(member);
-    asio::io_context loop;
-    REQUIRE(eventually(loop, [&] { return writer.health_age(member, "web") > 50ms; }));
-    member.about.services[0].info = "other";
-    member.about.services[1].health = peerkit::service_health::critical;
-    writer.observe(member);
-    auto const of_sql = writer.health_age(member, "sql");
-    CHECK(of_sql > 50ms);
-    auto const of_web = writer.health_age(member, "web"); // first, so that a delay only adds to the other age
-    CHECK(of_web < writer.health_age(member, "sql") - 49ms);
+    peerkit::description about{.name = "db1"};
+    about.services = {{"sql", 5432}, {"web", 80}};
+    auto row = api_test::row_of(about, id_of(1));
+    peerkit::gossip::member_view const member{row};
+    auto const start = peerkit::time_point{} + 1h;
+    auto const announce_after = [&](peerkit::duration time) {
+        row = api_test::row_of(about, id_of(1));
+        writer.observe(member, start + time);
+    };
+    announce_after(0s);
+    about.services[0].info = "other";
+    about.services[1].health = peerkit::service_health::critical;
+    announce_after(1s);
+    about.services.push_back({"dns", 53});
+    announce_after(2s);
+    CHECK(writer.health_since(member, "sql") == start);
+    CHECK(writer.health_since(member, "web") == start + 1s);
+    CHECK(writer.health_since(member, "dns") == start + 2s);
 }

@@ -16,7 +16,7 @@ TEST_CASE("a question to no member ends at once") {
     one.ask("/stream");
     REQUIRE(one.sees("begin|"));
     auto const by = std::make_shared<peerkit::net::node_ref>();
-    std::make_shared<peerkit::net::member_survey>(by, std::vector<peerkit::net::member_info>{},
+    std::make_shared<peerkit::net::member_survey>(by, peerkit::gossip::member_snapshot{}, peerkit::net::member_choice{},
                                                   peerkit::net::member_survey::question{"t", "", 1s},
                                                   std::move(b.streams.front()))
         ->begin();
