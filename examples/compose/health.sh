@@ -36,7 +36,7 @@ get() {
 status=0
 for i in "${!nodes[@]}"; do
     alive=0
-    if ! health=$(get "$i" /health --fail); then
+    if ! health=$(get "$i" /health --fail --header 'Prefer: return=minimal'); then
         echo "${nodes[i]}: is not well, or does not answer at ${apis[i]}"
     elif ready=$(get "$i" /ready) && [[ $ready != *'"ready":true'* ]]; then
         echo "${nodes[i]}: cannot join: $ready"

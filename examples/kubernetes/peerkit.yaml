@@ -123,13 +123,13 @@ spec:
             periodSeconds: 5
           startupProbe: # the API answers only once the maps are loaded
             httpGet:
-              path: /health
+              path: /live
               port: api
             periodSeconds: 2
             failureThreshold: 150
           livenessProbe:
             httpGet:
-              path: /health
+              path: /live
               port: api
             timeoutSeconds: 5
           resources:

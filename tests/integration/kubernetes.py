@@ -103,20 +103,22 @@ class Pods(unittest.TestCase):
         self.addCleanup(node.kill)
         return node
 
-    def probe(self, address: str, kind: str, **headers: str) -> str:
-        """What the path and port of a probe respond. The kubelet sends no headers."""
+    def probe(self, address: str, kind: str, path: str = "", **headers: str) -> str:
+        """What the port of a probe responds to its path, or to another one. The kubelet sends no headers."""
         asked = self.container[kind]["httpGet"]
         port = {one["name"]: one["containerPort"] for one in self.container["ports"]}[asked["port"]]
         try:
-            request = urllib.request.Request(f"http://{address}:{port}{asked['path']}", headers=headers)
+            request = urllib.request.Request(f"http://{address}:{port}{path or asked['path']}", headers=headers)
             with urllib.request.urlopen(request, timeout=10) as answer:
                 return answer.read().decode()
         except urllib.error.URLError as why:
             return str(why)
 
     def until_healthy(self, *pods: str) -> None:
+        token = {"Authorization": f"Bearer {TOKEN}"}
         for address in pods:
-            self.until(lambda at=address: f'"alive":{len(pods)},' in self.probe(at, "livenessProbe", Authorization=f"Bearer {TOKEN}"))
+            self.until(lambda at=address: f'"alive":{len(pods)},' in self.probe(at, "livenessProbe", "/health", **token))
+            self.assertEqual(self.probe(address, "livenessProbe", **token), '{"status":"ok"}\n')
 
     def until_ready(self, *pods: str) -> None:
         self.until(lambda: all('"ready":true' in self.probe(address, "readinessProbe") for address in pods))

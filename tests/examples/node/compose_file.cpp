@@ -59,7 +59,8 @@ using texts = std::vector<std::string>;
 TEST_CASE("a node runs as an ordinary user, is checked, and publishes its API to its machine only") {
     compose_document const made{network(R"("discovery": "static", "nodes": [{}, {}])")};
     CHECK(made.at("/services/lab02/user") == R"("${PEERKIT_USER:-1000:1000}")");
-    CHECK(made.at("/services/lab02/healthcheck/test") == R"(["CMD","peerkit-node","status","--api","127.0.0.1:8000"])");
+    CHECK(made.at("/services/lab02/healthcheck/test") ==
+          R"(["CMD","peerkit-node","status","--api","127.0.0.1:8000","--format","text"])");
     CHECK(made.at("/services/lab02/ports") == R"(["127.0.0.1:8002:8000","9002:9000/udp","9002:9000/tcp"])");
 }
 

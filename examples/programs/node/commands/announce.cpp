@@ -24,7 +24,7 @@ using program_settings::shown;
 
 /// The labels and services of the node.
 peerkit::description own_description(api_target const& api) {
-    node_answer const said{api, "/members"};
+    node_answer const said{api, "/members", {{"name", text_of(health_summary(api).root(), "name")}}};
     peerkit::description self;
     for (simdjson::dom::element const& member : said.list("members")) {
         if (!field_of<bool>(member, "self")) continue;

@@ -6,6 +6,8 @@
 
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
+#include <peerkit/core/limits.hpp>
+#include <peerkit/core/node_id.hpp>
 
 #include <settings/text.hpp>
 
@@ -16,6 +18,8 @@ namespace node_program {
 namespace {
 
 using simdjson::dom::element;
+
+constexpr std::size_t min_id_digits = 4;
 
 /// Where the API of a member is: its own address, with the port that it announces.
 std::string api_of(element const& member) {
@@ -70,17 +74,26 @@ known_member member_of(element const& member) {
     return made;
 }
 
-std::vector<known_member> known_members(api_target const& api) {
-    node_answer const said{api, "/members", {{"departed", "yes"}}};
+std::vector<known_member> known_members(api_target const& api, api_parameters const& filter) {
+    node_answer const said{api, "/members", filter};
     std::vector<known_member> all;
     for (element const& member : said.list("members")) all.push_back(member_of(member));
     return all;
 }
 
+std::vector<known_member> members_called(api_target const& api, std::string const& text) {
+    std::vector<known_member> found;
+    if (peerkit::check_name(text, peerkit::limits::name, "name"))
+        found = known_members(api, {{"name", text}, {"departed", "yes"}});
+    bool const may_be_id = text.size() >= min_id_digits && text.size() <= 2 * peerkit::node_id::size &&
+                           text.find_first_not_of("0123456789abcdef") == std::string::npos;
+    return found.empty() && may_be_id ? known_members(api, {{"id", text}, {"departed", "yes"}}) : found;
+}
+
 known_member find_member(std::vector<known_member> const& among, std::string const& text) {
     std::vector<known_member> found;
     for (known_member const& m : among) {
-        if (m.name == text || (text.size() >= 4 && m.id.starts_with(text))) found.push_back(m);
+        if (m.name == text || (text.size() >= min_id_digits && m.id.starts_with(text))) found.push_back(m);
     }
     if (found.empty()) refuse("no member name or id prefix matches '" + text + "'");
     // A successor often has the name of the identity that it replaces.
@@ -116,7 +129,8 @@ std::map<std::string, std::string> collect_responses(api_target const& api, std:
 tally::tally(api_target const& api) {
     simdjson::dom::parser parser;
     element health;
-    if (parser.parse(ask(api, "/health").document).get(health) == simdjson::SUCCESS) own_id_ = text_of(health, "id");
+    if (parser.parse(ask_minimal(api, "/health").document).get(health) == simdjson::SUCCESS)
+        own_id_ = text_of(health, "id");
 }
 
 void tally::add(element const& line, bool has_answered) {

@@ -59,6 +59,9 @@ private:
     simdjson::dom::element root_;
 };
 
+/// Returns the node's health, without its lists of members and candidates. @throws refusal
+inline node_answer health_summary(api_target const& api) { return {api.where, ask_minimal(api, "/health")}; }
+
 /// A member as another one reports it.
 struct known_member {
     std::string id, name, state;
@@ -69,8 +72,10 @@ struct known_member {
 };
 known_member member_of(simdjson::dom::element const& member);
 
-/// All members that the node at `api` knows. @throws refusal
-std::vector<known_member> known_members(api_target const& api);
+/// The members that the node at `api` knows and that match the parameters of /members. @throws refusal
+std::vector<known_member> known_members(api_target const& api, api_parameters const& filter);
+/// The members in any state that have this name, or else those whose id begins so. @throws refusal
+std::vector<known_member> members_called(api_target const& api, std::string const& text);
 /// The one with this name, or whose id begins so. @throws refusal if there is none, or several
 known_member find_member(std::vector<known_member> const& among, std::string const& text);
 

@@ -172,6 +172,15 @@ http_message send_or_refuse(api_target const& api, std::string const& method, st
     return got;
 }
 
+api_reply read_document(api_target const& api, http_request request) {
+    http_message const got = send(api, std::move(request), 5s);
+    // A probe's response does not say why it has no details, but the refusal of any other route does.
+    if (got.body == "{\"status\":\"ok\"}\n" || got.body == "{\"status\":\"leaving\"}\n")
+        refuse_answer(api.where, send(api, make_request("GET", "/members", {}), 5s).body);
+    refuse_registry(api.where, got.body);
+    return {static_cast<int>(got.status), got.body};
+}
+
 } // namespace
 
 void refuse_unsupported(std::string const& api, std::string_view reason) {
@@ -213,12 +222,13 @@ std::string with_parameters(std::string path, api_parameters const& parameters) 
 }
 
 api_reply ask(api_target const& api, std::string const& path, api_parameters const& parameters) {
-    http_message const got = send(api, make_request("GET", path, parameters), 5s);
-    // A probe's response does not say why it has no details, but the refusal of any other route does.
-    if (got.body == "{\"status\":\"ok\"}\n" || got.body == "{\"status\":\"leaving\"}\n")
-        refuse_answer(api.where, send(api, make_request("GET", "/members", {}), 5s).body);
-    refuse_registry(api.where, got.body);
-    return {static_cast<int>(got.status), got.body};
+    return read_document(api, make_request("GET", path, parameters));
+}
+
+api_reply ask_minimal(api_target const& api, std::string const& path) {
+    http_request request = make_request("GET", path, {});
+    request.headers.push_back({"Prefer", "return=minimal"});
+    return read_document(api, std::move(request));
 }
 
 std::string change(api_target const& api, std::string const& method, std::string const& path, std::string const& body,

@@ -46,6 +46,9 @@ std::string with_parameters(std::string path, api_parameters const& parameters);
 
 /// GET `path` with these parameters. @throws refusal if that is no address, or does not answer
 api_reply ask(api_target const& api, std::string const& path, api_parameters const& parameters = {});
+/// The same with `Prefer: return=minimal`, which leaves the member list out of /health, and healthy instances out of
+/// /services. The node may ignore that.
+api_reply ask_minimal(api_target const& api, std::string const& path);
 
 /// Sends what changes the node. @returns the answer @throws refusal as `ask`, and with the reason that the node gives
 std::string change(api_target const& api, std::string const& method, std::string const& path,

@@ -135,7 +135,7 @@ int query_members(query_request const& what) {
 
 int force_leave(force_leave_request const& request) {
     member_choice const& which = request.target;
-    std::vector<known_member> const all = known_members(which.api);
+    std::vector<known_member> const all = members_called(which.api, which.member);
     // A node without an identity file leaves one dead member behind at each crash.
     std::vector<known_member> chosen;
     std::copy_if(all.begin(), all.end(), std::back_inserter(chosen), [&](known_member const& m) {

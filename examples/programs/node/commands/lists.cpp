@@ -57,7 +57,7 @@ api_parameters parameters_of(member_request const& which) {
 /// "Not shown: 2 dead (db1, db2), 1 left. ..."; empty if the table has all members that fit.
 std::string not_shown(member_request which) {
     constexpr std::size_t most_names = 5;
-    which.departed = true;
+    which.states = "dead,left";
     node_answer const all{which.api, "/members", parameters_of(which)};
     std::vector<std::string> dead, parts;
     std::size_t left = 0;

@@ -7,9 +7,13 @@
 
 #include <node/common/exit_codes.hpp>
 
+#include <peerkit/core/description.hpp>
+#include <peerkit/core/limits.hpp>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -34,7 +38,7 @@ struct replication_report {
 
 /// Returns the node's partitioned maps by name.
 std::map<std::string, replication_report> partitioned_maps(api_target const& api) {
-    node_answer const health{api, "/health"};
+    node_answer const health = health_summary(api);
     std::map<std::string, replication_report> maps;
     for (simdjson::dom::element const& map : health.list("maps")) {
         if (simdjson::dom::element state; map["replication"].get(state) == simdjson::SUCCESS)
@@ -70,14 +74,14 @@ drain_progress progress_of(node_answer const& health) {
 }
 
 void start_drain(api_target const& node) {
-    node_answer const health{node, "/health"};
+    node_answer const health = health_summary(node);
     static_cast<void>(progress_of(health)); // before anything changes
     for (simdjson::dom::element const& map : health.list("maps"))
         change(node, "POST", "/drain/" + escaped(text_of(map, "name")), {}, operation_timeout);
 }
 
 int cancel_drain(api_target const& node) {
-    node_answer const health{node, "/health"};
+    node_answer const health = health_summary(node);
     for (simdjson::dom::element const& map : health.list("maps")) {
         if (map["draining"].error() != simdjson::SUCCESS)
             throw refusal{exit_failed, node.where + " runs a release without --cancel; restart it to end its drain"};
@@ -95,7 +99,7 @@ int drain(drain_request const& request) {
     start_drain(node);
     drain_progress printed;
     for (unsigned idle_polls = 0;; std::this_thread::sleep_for(poll_interval)) {
-        node_answer const health{node, "/health"};
+        node_answer const health = health_summary(node);
         for (simdjson::dom::element const& map : health.list("maps")) {
             if (bool is_draining = true; map["draining"].get(is_draining) == simdjson::SUCCESS && !is_draining)
                 throw refusal{exit_failed, "the drain of the map " + text_of(map, "name") + " was cancelled"};
@@ -123,7 +127,9 @@ int drain(drain_request const& request) {
 
 int forget_replica(member_choice const& which) {
     auto const maps = partitioned_maps(which.api);
-    std::vector<known_member> const members = known_members(which.api);
+    std::vector<known_member> members = known_members(which.api, {{"state", "dead,left"}});
+    if (peerkit::check_name(which.member, peerkit::limits::name, "name"))
+        std::ranges::move(known_members(which.api, {{"name", which.member}}), std::back_inserter(members));
     auto const has_name = [&](std::string const& id) {
         return std::ranges::any_of(
             members, [&](known_member const& member) { return member.id == id && member.name == which.member; });

@@ -62,21 +62,21 @@ void add_some(std::vector<std::string> lines, char const* command, std::vector<s
         to.push_back("and " + std::to_string(lines.size() - most) + " more: see `peerkit-node " + command + "`");
 }
 
-std::vector<std::string> dead_members(element const& health) {
+std::vector<std::string> dead_members(api_target const& api) {
     std::vector<std::string> lines;
-    for (element const& m : list_in(health, "members")) {
-        if (text_of(m, "state") != "dead") continue;
+    node_answer const dead{api, "/members", {{"state", "dead"}}};
+    for (element const& m : dead.list("members")) {
         lines.push_back(text_of(m, "name") + " at " + text_of(m, "endpoint") + " has been dead for " +
                         age_text(number_of(m, "in_state_s")));
     }
     return lines;
 }
 
-std::vector<std::string> impaired_members(element const& health) {
+std::vector<std::string> impaired_members(api_target const& api) {
     std::vector<std::string> lines;
-    for (element const& m : list_in(health, "members")) {
+    node_answer const impaired{api, "/members", {{"impaired", "yes"}}};
+    for (element const& m : impaired.list("members")) {
         std::string const reason = text_of(m, "impairment");
-        if (reason.empty()) continue;
         char const* const problem =
             reason == "stalling" ? "keeps stalling; check its host for CPU starvation or swapping"
             : reason == "lossy"  ? "loses most of its packets; check its network link and firewall"
@@ -91,7 +91,7 @@ std::vector<std::string> failing_services(api_target const& api) {
     std::vector<std::string> lines;
     simdjson::dom::parser parser;
     element all;
-    if (parser.parse(ask(api, "/services").document).get(all) != simdjson::SUCCESS) return lines;
+    if (parser.parse(ask_minimal(api, "/services").document).get(all) != simdjson::SUCCESS) return lines;
     for (element const& s : list_in(all, "services")) {
         std::string const health = text_of(s, "health"), reason = text_of(s, "reason");
         if (text_of(s, "state") == "dead" || (field_of<bool>(s, "usable") && health != "warning")) continue;
@@ -137,8 +137,8 @@ void print_words(api_target const& api, node_answer const& health, readiness con
                            "x, so it detects failures more slowly; unless many members have just joined, check its "
                            "host for CPU starvation or swapping");
     }
-    add_some(dead_members(root), "members --state dead", problems);
-    add_some(impaired_members(root), "members --format json", problems);
+    add_some(dead_members(api), "members --state dead", problems);
+    if (number_of(root, "impaired") != 0) add_some(impaired_members(api), "members --format json", problems);
     add_some(failing_services(api), "services", problems);
     std::vector<std::string> const findings = texts_in(root, "alone");
     if (!problems.empty() || findings.empty()) put_line(problems.empty() ? "No problems." : "Problems:");
@@ -166,9 +166,11 @@ void print_words(api_target const& api, node_answer const& health, readiness con
 
 int print_status(status_request const& which) {
     api_target const& api = which.api;
-    node_answer const health{api, "/health"};
+    bool const in_words =
+        which.format == status_format::usual ? process::prints_to_terminal() : which.format == status_format::text;
+    node_answer const health = in_words ? health_summary(api) : node_answer{api, "/health"};
     readiness const state = readiness_of(api, health);
-    if (which.format == status_format::usual ? process::prints_to_terminal() : which.format == status_format::text) {
+    if (in_words) {
         print_words(api, health, state);
     } else {
         program_settings::print(peerkit::printable(health.document(), "\n"));
@@ -181,7 +183,7 @@ int print_status(status_request const& which) {
 }
 
 int print_info(api_target const& api) {
-    node_answer const answer{api, "/health"};
+    node_answer const answer = health_summary(api);
     element const& health = answer.root();
     readiness const state = readiness_of(api, answer);
     bool const cannot_join = answer.ok() && !state.is_ready && !state.is_syncing;

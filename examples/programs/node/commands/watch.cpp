@@ -46,18 +46,22 @@ known_member as_seen_by(api_target const& api, known_member const& from, known_m
         return to;
     }
     try {
-        return find_member(known_members(announced_api(from)), to.id);
+        return find_member(members_called(announced_api(from), to.name), to.id);
     } catch (refusal const&) {
         throw refusal{exit_failed, "only " + from.name + " knows its round-trip times, and it did not respond; run " +
                                        "`peerkit-node rtt " + to.name + "` on its machine"};
     }
 }
 
+known_member look_up_member(api_target const& api, std::string const& text) {
+    return find_member(members_called(api, text), text);
+}
+
 } // namespace
 
 int print_explanation(member_choice const& which) {
     api_target const& api = which.api;
-    node_answer const why{api, "/members", {{"explain", find_member(known_members(api), which.member).id}}};
+    node_answer const why{api, "/members", {{"explain", look_up_member(api, which.member).id}}};
     return program_settings::print(peerkit::printable(text_of(why.root(), "text"), "\n"));
 }
 
@@ -82,20 +86,22 @@ int monitor_events(monitor_request const& which) {
 
 int print_round_trips(trip_request const& which) {
     auto const& [api, from, to] = which;
-    auto members = known_members(api);
+    std::vector<known_member> members;
     std::string const wanted = to.empty() ? from : to;
     if (!wanted.empty()) {
-        known_member target = find_member(members, wanted);
+        known_member target = look_up_member(api, wanted);
         if (std::string const& state = target.state; state == "dead" || state == "left")
             throw refusal{exit_failed,
                           wanted + (state == "dead" ? " is dead" : " has left") + ", so it has no round-trip time"};
         if (!from.empty() && !to.empty()) {
-            if (known_member const first = find_member(members, from); !first.self)
+            if (known_member const first = look_up_member(api, from); !first.self)
                 target = as_seen_by(api, first, target);
         }
         members = {std::move(target)};
+    } else {
+        members = known_members(api, {{"state", "alive"}});
+        std::erase_if(members, [](known_member const& m) { return m.self; });
     }
-    if (wanted.empty()) std::erase_if(members, [](known_member const& m) { return m.self || m.state != "alive"; });
     std::sort(members.begin(), members.end(), [](known_member const& a, known_member const& b) {
         return a.round_trip_us.value_or(UINT64_MAX) < b.round_trip_us.value_or(UINT64_MAX);
     });
@@ -106,13 +112,12 @@ int print_round_trips(trip_request const& which) {
 }
 
 int print_keys(api_target const& api) {
-    std::vector<known_member> const members = known_members(api);
+    std::vector<known_member> const members = known_members(api, {{"state", "alive"}});
     auto responses = collect_responses(api, keys_query);
     std::vector<std::vector<std::string>> rows{{"NAME", "KEYS"}};
     std::set<std::string> different;
     bool complete = true;
     for (known_member const& m : members) {
-        if (m.state != "alive") continue;
         std::string keys = peerkit::printable(responses[m.id]);
         try {
             if (keys.empty()) keys = keys_at(m.self ? api : announced_api(m));
@@ -147,8 +152,7 @@ int check_reachability(api_target const& api) {
         all.add(one, reached);
     });
     std::size_t dead = 0;
-    for (known_member const& m : known_members(api)) {
-        if (m.state != "dead") continue;
+    for (known_member const& m : known_members(api, {{"state", "dead"}})) {
         put_line(m.name + "  is dead");
         ++dead;
     }

@@ -4,6 +4,8 @@
 
 #include <peerkit/core/detail/json_writer.hpp>
 
+#include <array>
+#include <cstddef>
 #include <utility>
 
 namespace node_program {
@@ -44,14 +46,8 @@ std::string note_line(output_format format, process::stream to, std::string cons
 reporter::reporter(output_format format, log_level level, output_detail detail)
     : output_{[format](process::stream to, std::string const& sentence) { return note_line(format, to, sentence); }},
       format_{format}, level_{level}, only_changes_{detail == output_detail::changes ||
-                                                    (detail == output_detail::usual && format == output_format::text)} {
-}
-
-state_counts count_states(std::vector<net::member_info> const& members) {
-    state_counts counts{};
-    for (net::member_info const& m : members) ++counts[static_cast<std::size_t>(m.state)];
-    return counts;
-}
+                                                    (detail == output_detail::usual && format == output_format::text)},
+      names_all_members_{detail == output_detail::all} {}
 
 std::string reporter::event_line(gossip::event const& what) const {
     json_writer out;
@@ -80,38 +76,39 @@ void reporter::message(message_text const& what) const {
 
 void reporter::members(net::node_base const& of) {
     constexpr std::size_t most_names = 10;
-    if (only_changes_ && of.ids({.departed = true}).size() > most_names) return;
-    std::vector<net::member_info> const all = of.members();
-    if (only_changes_) {
-        auto const before = std::exchange(listed_, {});
-        for (net::member_info const& m : all) listed_.emplace_back(m.name, m.state);
-        if (listed_ == before) return;
+    using enum membership::member_state;
+    constexpr std::array states{alive, suspect, dead, left};
+    gossip::member_snapshot const cluster = of.current_snapshot(gossip::snapshot_scope::members);
+    bool const has_names = names_all_members_ || cluster.size() <= most_names;
+    if (only_changes_ && !has_names) return;
+    decltype(listed_) named;
+    if (has_names) {
+        cluster.for_each({.departed = true},
+                         [&](gossip::member_view const& m) { named.emplace_back(m.record().name(), m.state()); });
     }
-    state_counts const counts = count_states(all);
+    if (only_changes_ && std::exchange(listed_, named) == named) return;
     if (format_ == output_format::json) {
         json_writer out;
-        out.open('{').key("time").value(net::wall_time()).key("event").value("members");
-        for (std::size_t i = 0; i < counts.size(); ++i) {
-            out.key(membership::to_string(static_cast<membership::member_state>(i))).value(counts[i]);
+        out.open('{').field("time", net::wall_time()).field("event", "members");
+        for (auto const state : states) out.field(membership::to_string(state), cluster.count(state));
+        if (has_names) {
+            out.key("members").open('[');
+            for (auto const& [name, state] : named)
+                out.open('{').field("name", name).field("state", membership::to_string(state)).close('}');
+            out.close(']');
         }
-        out.key("members").open('[');
-        for (net::member_info const& m : all) {
-            out.open('{').key("name").value(m.name).key("state").value(membership::to_string(m.state)).close('}');
-        }
-        say(std::move(out.close(']').close('}')).text());
-        return;
+        return say(std::move(out.close('}')).text());
     }
     std::string line = net::wall_time() + "  members ";
-    for (std::size_t i = 0; i < counts.size(); ++i) {
-        if (i != 0 && counts[i] == 0) continue;
-        line.append(i == 0 ? " " : ", ").append(std::to_string(counts[i])).append(" ");
-        line.append(membership::to_string(static_cast<membership::member_state>(i)));
+    for (auto const state : states) {
+        if (state != alive && cluster.count(state) == 0) continue;
+        line.append(state == alive ? " " : ", ").append(std::to_string(cluster.count(state))).append(" ");
+        line.append(membership::to_string(state));
     }
     line += ':';
-    for (net::member_info const& m : all) {
-        line.append(" ").append(m.name);
-        if (m.state != membership::member_state::alive)
-            line.append("(").append(membership::to_string(m.state)).append(")");
+    for (auto const& [name, state] : named) {
+        line.append(" ").append(name);
+        if (state != alive) line.append("(").append(membership::to_string(state)).append(")");
     }
     say(line);
 }

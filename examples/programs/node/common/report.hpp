@@ -15,8 +15,6 @@
 
 #include <process/output.hpp>
 
-#include <array>
-#include <cstddef>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -24,10 +22,6 @@
 #include <vector>
 
 namespace node_program {
-
-/// How many members are in each state, in the order of `member_state`.
-using state_counts = std::array<std::size_t, 4>;
-state_counts count_states(std::vector<peerkit::net::member_info> const& members);
 
 /// A message of another member.
 struct message_text {
@@ -57,7 +51,8 @@ public:
     /// "<time> message <topic> from <name>: <payload>", or the same as JSON.
     void message(message_text const& what) const;
     /// "<time> members 3 alive, 1 dead: a b c d(dead)", or the same as JSON.
-    /// With `output_detail::changes` only while the names fit on a line, and if the line has changed.
+    /// Only `output_detail::all` names more than ten members. With `output_detail::changes`, the line appears only while
+    /// it has the names, and if it has changed.
     void members(peerkit::net::node_base const& of);
 
     void notice(peerkit::discovery::notice const& told);
@@ -76,6 +71,7 @@ private:
     output_format format_;
     log_level level_;
     bool only_changes_;
+    bool names_all_members_;
     news_filter news_;
     std::vector<std::pair<std::string, peerkit::membership::member_state>> listed_; ///< by the latest line of members
     peerkit::gossip::counters counters_;

@@ -165,9 +165,10 @@ void add_this_node(reader& all, run_settings& s) {
              "Proxies in front of an API that has no token. Their clients are treated as remote even if the proxy adds "
              "no header, as with Tailscale userspace networking (127.0.0.1)",
              read_subnet);
-    all.number("--metrics-port", s.metrics_port, unit::port,
-               "Extra port on --bind for Prometheus and probes; serves only /metrics, /sd, /keys, /ready and a /health "
-               "without details (default: none)");
+    all.number(
+        "--metrics-port", s.metrics_port, unit::port,
+        "Extra port on --bind for Prometheus and probes; serves only /metrics, /sd, /keys, /live, /ready and a /health "
+        "without details (default: none)");
     all.list("--advertise", s.self.addresses, list_of::words, "ADDRESS[:PORT],...",
              "Addresses to advertise instead of the detected ones; up to 8", read_own_address);
     all.yes_no("--advertise-observed", s.advertise_observed,
@@ -271,7 +272,7 @@ void add_output(reader& all, run_settings& s) {
     all.choice("--output", s.detail,
                {{"auto", output_detail::usual}, {"changes", output_detail::changes}, {"all", output_detail::all}},
                "What to print: one line per change, or all events plus the member list after each change; auto means "
-               "all with --format json, otherwise changes");
+               "changes, but with --format json all events and the list of at most ten members");
     all.choice("--log-level", s.level,
                {{"info", log_level::info},
                 {"debug", log_level::debug},

@@ -169,7 +169,7 @@ void write_service(json_writer& out, network_file const& network, network_node c
     out.field("read_only", true);
     list(out, "cap_drop", {"ALL"});
     list(out, "security_opt", {"no-new-privileges:true"});
-    health_check(out, {"CMD", "peerkit-node", "status", "--api", inner_api(node)});
+    health_check(out, {"CMD", "peerkit-node", "status", "--api", inner_api(node), "--format", "text"});
     out.field("restart", mode == compose_mode::production ? "unless-stopped" : "no");
     out.field("stop_grace_period", "20s").close('}');
 }

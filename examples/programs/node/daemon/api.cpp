@@ -112,6 +112,7 @@ void complete(net::node_health& health, net::node_base const& node, run_settings
         health.troubles.push_back(advice_on(one, settings));
         if (one.lasting) health.hindrances.push_back(health.troubles.back());
     }
+    if (health.detail == net::health_detail::verdict) return;
     peerkit::node::discovery_report report = node.explain_discovery();
     if (health.alone) {
         health.alone->clear();
