@@ -289,16 +289,21 @@ private:
         server_->answer_bytes += body_.size();
         deadline_ = write_deadline(body_.size());
         std::array<asio::const_buffer, 2> const buffers{asio::buffer(head_), asio::buffer(body_)};
-        asio::async_write(socket_, buffers, [self = shared_from_this(), more](asio::error_code ec, std::size_t) {
-            if (self->state_ != state::writing) return;
-            self->release_answer();
-            if (ec) return self->close();
-            if (!more) return self->drain();
-            self->begin_reading(self->rest_.empty() ? self->server_->options.idle_time
-                                                    : self->server_->options.request_time);
-            if (self->rest_.empty()) return self->read();
-            self->consume();
-        });
+        // Asio's default of 64 KiB per system call makes a long list cost many turns of the event loop.
+        auto const in_large_pieces = [](asio::error_code const& ec, std::size_t) {
+            return ec ? 0 : std::size_t{1} << 20U;
+        };
+        asio::async_write(socket_, buffers, in_large_pieces,
+                          [self = shared_from_this(), more](asio::error_code ec, std::size_t) {
+                              if (self->state_ != state::writing) return;
+                              self->release_answer();
+                              if (ec) return self->close();
+                              if (!more) return self->drain();
+                              self->begin_reading(self->rest_.empty() ? self->server_->options.idle_time
+                                                                      : self->server_->options.request_time);
+                              if (self->rest_.empty()) return self->read();
+                              self->consume();
+                          });
     }
     void release_answer() {
         server_->answer_bytes -= body_.size();

@@ -60,8 +60,11 @@ private:
     struct observed {
         membership::shared_bytes record; ///< shared with the node's member table
         gossip::impairment impairment{};
-        time_point first_seen{};
-        std::vector<std::pair<std::string, time_point>> health_changes; ///< of the services that changed since then
+        time_point first_since{}; ///< `member_view::since` when the member was first observed
+    };
+    struct health_times {
+        time_point unchanged_since{};
+        std::vector<std::pair<std::string, time_point>> changes{}; ///< of the other services
     };
 
     struct naming {
@@ -69,8 +72,14 @@ private:
         time_point changed{};
     };
 
+    PEERKIT_DECL void forget(short_id member) noexcept;
+    /// Keeps the ages of a member's services when a suspicion resets its `since`.
+    PEERKIT_DECL void keep_ages(gossip::member_view const& member);
+
     std::unordered_map<short_id, naming> names_;
     std::unordered_map<short_id, observed> members_;
+    /// Only for members whose `since` does not tell, which saves a long list a cache miss for each of the others.
+    std::unordered_map<short_id, health_times> health_;
     std::vector<std::string> changes_; ///< of the latest event, as sentences
     short_id removed_{};               ///< by the latest event
 };

@@ -120,7 +120,7 @@ PEERKIT_DECL void event_writer::follow(node_base const& of, gossip::event const&
     if (removed_ != short_id{}) names_.erase(std::exchange(removed_, short_id{}));
     if (!what.subject) return;
     short_id const subject = what.subject.short_id();
-    if (what.kind == event_kind::member_removed) members_.erase(removed_ = subject);
+    if (what.kind == event_kind::member_removed) forget(removed_ = subject);
     gossip::member_snapshot const latest = of.current_snapshot(gossip::snapshot_scope::members);
     auto const member = latest.find(what.subject);
     if (!member) return;
@@ -133,7 +133,8 @@ PEERKIT_DECL void event_writer::follow(node_base const& of, gossip::event const&
         // A revocation has no name that people know. Nor has the program that joins with the identity to send it.
         was.name = std::exchange(was.former, {});
     }
-    if (what.kind == event_kind::member_up) members_.erase(subject);
+    if (what.kind == event_kind::member_up) forget(subject);
+    keep_ages(*member);
     if (what.kind != event_kind::member_up && what.kind != event_kind::member_updated) return;
     if (auto const before = members_.find(subject); before != members_.end()) {
         changes_ = detail::changes_of(of, what.subject,
@@ -148,31 +149,43 @@ PEERKIT_DECL void event_writer::follow(node_base const& of, gossip::event const&
     observe(*member, of.now());
 }
 
+PEERKIT_DECL void event_writer::forget(short_id member) noexcept {
+    members_.erase(member);
+    health_.erase(member);
+}
+
+PEERKIT_DECL void event_writer::keep_ages(gossip::member_view const& member) {
+    auto const known = members_.find(member.short_id());
+    if (known != members_.end() && known->second.first_since != member.since())
+        health_.try_emplace(member.short_id(), health_times{known->second.first_since});
+}
+
 PEERKIT_DECL void event_writer::observe(gossip::member_view const& member, time_point now) {
+    keep_ages(member);
     observed& known = members_[member.short_id()];
     known.impairment = member.impairment();
     membership::shared_bytes const before = std::exchange(known.record, member.snapshot_row()->record_bytes);
-    if (!before) known.first_seen = now;
+    if (!before) known.first_since = member.since();
     if (!before || before == known.record) return;
     auto const had = wire::record_view::trusted(before.bytes()).services();
-    decltype(known.health_changes) changes;
+    health_times times{known.first_since};
     for (wire::service_view const& service : member.record().services()) {
         bool const is_same = std::any_of(had.begin(), had.end(), [&](wire::service_view const& was) {
             return was.name == service.name && was.health == service.health;
         });
         time_point const since = is_same ? health_since(member, service.name) : now;
-        if (since != known.first_seen) changes.emplace_back(service.name, since);
+        if (since != times.unchanged_since) times.changes.emplace_back(service.name, since);
     }
-    known.health_changes = std::move(changes);
+    if (!times.changes.empty()) health_[member.short_id()] = std::move(times);
 }
 
 PEERKIT_DECL time_point event_writer::health_since(gossip::member_view const& member, std::string_view service) const {
-    auto const known = members_.find(member.short_id());
-    if (known == members_.end()) return member.since();
-    for (auto const& [name, since] : known->second.health_changes) {
+    auto const known = health_.find(member.short_id());
+    if (known == health_.end()) return member.since();
+    for (auto const& [name, since] : known->second.changes) {
         if (name == service) return since;
     }
-    return known->second.first_seen;
+    return known->second.unchanged_since;
 }
 
 PEERKIT_DECL void event_writer::remember(node_id const& id, std::string name) {

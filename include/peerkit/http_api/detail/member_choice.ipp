@@ -28,6 +28,28 @@ inline void for_each_near_id(membership::member_index const& index, std::string_
     for (; first < by_id.size() && digits_at(first) == prefix; ++first) visit(gossip::member_view{index[by_id[first]]});
 }
 
+/// Visits the members that may match a query. Records lie scattered on the heap, so a scan prefetches them.
+template <typename F>
+void for_each_candidate(membership::member_index const& index, gossip::member_query const& query, F const& visit) {
+    auto const slots = index.candidates(query);
+    std::size_t const count = slots ? slots->size() : index.end();
+    auto const row_at = [&](std::size_t i) {
+        return index.row(slots ? (*slots)[i] : static_cast<membership::slot>(i));
+    };
+    for (std::size_t i = 0; i < count; ++i) {
+#if defined(__GNUC__)
+        constexpr std::size_t lookahead = 6, cache_line = 64;
+        if (auto const* const later = i + lookahead < count ? row_at(i + lookahead) : nullptr) {
+            std::byte const* const record = later->record_bytes.data();
+            __builtin_prefetch(record - 2); // its size
+            __builtin_prefetch(record + cache_line);
+            __builtin_prefetch(record + wire::record_layout::min_size);
+        }
+#endif
+        if (auto const* const row = row_at(i)) visit(gossip::member_view{*row});
+    }
+}
+
 } // namespace detail
 
 PEERKIT_DECL member_choice member_choice::read(parameter_reader& from) {
@@ -70,16 +92,15 @@ PEERKIT_DECL void member_choice::read_states(std::string_view list, parameter_re
 PEERKIT_DECL void member_choice::for_each_match(gossip::member_snapshot const& among, visitor const& visit) const {
     using membership::fitness;
     using membership::member_state;
-    auto const on_match = [&](gossip::member_view const& m) {
-        if (!has_state(m.state()) || (impaired && m.impairment() == gossip::impairment::none)) return;
-        if (id_prefix.empty() || m.id().to_string().starts_with(id_prefix)) visit(m);
-    };
     auto const on_candidate = [&](gossip::member_view const& m) {
-        if (query.matches(m)) on_match(m);
+        if (!has_state(m.state()) || !query.matches(m)) return;
+        if (impaired && m.impairment() == gossip::impairment::none) return;
+        if (id_prefix.empty() || m.id().to_string().starts_with(id_prefix)) visit(m);
     };
     membership::member_index const& index = among.index();
     if (!id_prefix.empty()) return detail::for_each_near_id(index, id_prefix, on_candidate);
-    if (!query.name.empty() || (has_state(member_state::alive) && !impaired)) return among.for_each(query, on_match);
+    if (!query.name.empty() || (has_state(member_state::alive) && !impaired))
+        return detail::for_each_candidate(index, query, on_candidate);
     auto const read = [&](member_state state, fitness level) {
         if (!has_state(state)) return;
         index.find(membership::term::any(), level, level).for_each([&](membership::slot at) {

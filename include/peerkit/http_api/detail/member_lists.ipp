@@ -28,7 +28,7 @@ namespace net::detail {
 /// Once a list turns out to be long, reserves room for the whole cluster, so that it is not copied as it grows.
 inline void reserve_if_long(json_writer& out, gossip::member_snapshot const& cluster) {
     constexpr std::size_t long_list = std::size_t{64} << 10U;
-    if (out.size() > long_list) out.reserve(cluster.size() * typical_member_json_bytes);
+    if (out.size() > long_list) out.reserve(cluster.index().end() * typical_member_json_bytes);
 }
 
 PEERKIT_DECL std::string member_lists::former_name(short_id revoked) const {
@@ -105,7 +105,7 @@ PEERKIT_DECL std::string member_lists::services(member_choice choice, bool only_
 
 PEERKIT_DECL std::string member_lists::scrape_targets(ip_endpoint const& own_target) const {
     scrape_target_writer out{cluster_.size()};
-    cluster_.for_each({}, [&](gossip::member_view const& member) {
+    member_choice{}.for_each(cluster_, [&](gossip::member_view const& member) {
         wire::record_view const record = member.record();
         if (record.api_port() == 0 && !member.is_self()) return;
         out.add(record.api_port() == 0 ? own_target : ip_endpoint{member.endpoint().address, record.api_port()},

@@ -118,6 +118,7 @@ TEST_CASE("the age of a service's health begins again when the health changes, a
     auto const start = peerkit::time_point{} + 1h;
     auto const announce_after = [&](peerkit::duration time) {
         row = api_test::row_of(about, id_of(1));
+        row.since = start + (time == 3s ? time : 0s); // the last announcement refutes a suspicion
         writer.observe(member, start + time);
     };
     announce_after(0s);
@@ -126,7 +127,26 @@ TEST_CASE("the age of a service's health begins again when the health changes, a
     announce_after(1s);
     about.services.push_back({"dns", 53});
     announce_after(2s);
+    announce_after(3s);
     CHECK(writer.health_since(member, "sql") == start);
     CHECK(writer.health_since(member, "web") == start + 1s);
     CHECK(writer.health_since(member, "dns") == start + 2s);
+}
+
+TEST_CASE("a suspicion does not reset the age of a service's health") {
+    three_nodes s;
+    event_writer writer;
+    auto const cluster = s.a.snapshot();
+    auto const member = cluster.find(s.b.id()).value();
+    writer.observe(member, s.a.now());
+    bool is_suspected = false;
+    s.a.on_event([&](event const& what) {
+        writer.follow(s.a, what);
+        if (what.kind != event_kind::member_suspected || what.subject != member.id()) return;
+        auto const later = s.a.snapshot();
+        CHECK(writer.health_since(later.find(member.id()).value(), "web") == member.since());
+        is_suspected = true;
+    });
+    s.b.stop();
+    CHECK(eventually(s.loop, [&] { return is_suspected; }));
 }
