@@ -85,6 +85,7 @@ class Token(Case):
     def test_every_route_but_the_probes_and_the_page_needs_the_token(self):
         node = self.guarded(0, "--map", "flags", "--state-dir", self.scratch / "state", "--metrics-port", METRICS)
         public = {"/": "(?s)<!doctype.*", "/health": r'{"status":"ok"}\n', "/ready": r'{"ready":(true|false)}\n'}
+        public["/live"] = public["/health"]
         requests = [*OPERATIONS, ("GET", "/unknown"), ("GET", "/health/../members"), ("GET", "/?%"), ("POST", "/health")]
         for port in (node.api, METRICS):
             for headers in ({}, {"Authorization": "Bearer wrong"}):

@@ -560,6 +560,12 @@ PEERKIT_NODE_DECL std::vector<candidate_info> node_base::candidates() const {
     return copies;
 }
 
+PEERKIT_NODE_DECL void node_base::for_each_candidate_result(
+    std::function<void(peerkit::node::provenance_set, peerkit::node::call_result)> const& visit) const {
+    runtime_->logic().for_each_candidate(
+        [&](peerkit::node::known_candidate const& c) { visit(c.sources, c.last.what); });
+}
+
 PEERKIT_NODE_DECL std::vector<peerkit::node::trouble> node_base::troubles() const {
     std::vector<peerkit::node::trouble> copies;
     runtime_->logic().for_each_trouble(runtime_->now(), [&](peerkit::node::trouble const& problem) {

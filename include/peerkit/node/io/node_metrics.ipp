@@ -162,12 +162,12 @@ inline void write_work(gossip::counters const& c, metrics_writer& out) {
 
 inline void write_discovery(node_base const& of, metrics_writer& out) {
     std::array<std::uint64_t, 32> known{}, answered{};
-    for (candidate_info const& c : of.candidates()) {
-        c.sources.for_each([&](discovery::provenance from) {
+    of.for_each_candidate_result([&](peerkit::node::provenance_set sources, peerkit::node::call_result last) {
+        sources.for_each([&](discovery::provenance from) {
             ++known[static_cast<std::size_t>(from)];
-            if (c.last == peerkit::node::call_result::answered) ++answered[static_cast<std::size_t>(from)];
+            if (last == peerkit::node::call_result::answered) ++answered[static_cast<std::size_t>(from)];
         });
-    }
+    });
     out.counter("discovery_runs", "Discovery runs.").sample(of.sockets().discovery_runs);
     auto const by_source = [&](std::array<std::uint64_t, 32> const& counts) {
         for (std::size_t i = 0; i <= static_cast<std::size_t>(discovery::provenance::command); ++i)
