@@ -48,4 +48,4 @@ ls -S "$folder"/*.cpp | xargs -d '\n' -P "${JOBS:-$(nproc)}" -I SOURCE \
     clang-tidy-19 --quiet --config-file=.clang-tidy "--header-filter=(^|/)($checked)\$" SOURCE -- \
     -std=c++20 -w -I . -I include -I examples -I examples/programs -I bench -I tests -I tests/docs -DPEERKIT_COMPILED \
     -DASIO_STANDALONE -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE -DDOCTEST_CONFIG_SUPER_FAST_ASSERTS \
-    -DPEERKIT_TEST_DATA='"data"' -DPEERKIT_TEST_MAKE=make_present -DPEERKIT_COMPILE_FAIL=0
+    -DPEERKIT_TEST_DATA='"data"' -DPEERKIT_BENCH_DAEMON='"daemon"' -DPEERKIT_TEST_MAKE=make_present -DPEERKIT_COMPILE_FAIL=0

@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The CPU time of peerkit-node's routes, commands, DNS server and log as its cluster and its maps grow.
+// alone: it defines a function of the namespace bench
 #include "growth.hpp"
 
 #include "support/crowd.hpp"

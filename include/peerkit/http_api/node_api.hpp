@@ -51,8 +51,8 @@ struct api_options {
     /// Addresses of proxies, whose clients count as remote and may use any host name. A proxy on this machine, such as
     /// Tailscale with userspace networking, has the address 127.0.0.1.
     std::vector<ip_prefix> proxies{};
-    /// Serve only `GET /metrics`, `/sd`, `/keys`, `/live`, `/ready` and a `/health` without details: for a second port that
-    /// Prometheus and probes reach, while the whole API listens on loopback.
+    /// Serve only `GET /metrics`, `/sd`, `/keys`, `/live`, `/ready` and a `/health` without details: for a second
+    /// port that Prometheus and probes reach, while the whole API listens on loopback.
     bool only_metrics = false;
 };
 
@@ -69,9 +69,9 @@ struct api_answer {
 /// lists, such as `/members`, `/health` and `/metrics`.
 ///
 /// By default, it listens only on loopback. If `api_options::token` is set, a client without it gets only the empty
-/// dashboard and the bare status of `/live`, `/health` and `/ready`. Without a token, local clients have full access, and remote
-/// clients that reach the port may read the cluster's state, but no entries, map values, messages or log lines. There
-/// is no TLS.
+/// dashboard and the bare status of `/live`, `/health` and `/ready`. Without a token, local clients have full access,
+/// and remote clients that reach the port may read the cluster's state, but no entries, map values, messages or log
+/// lines. There is no TLS.
 ///
 /// Call all functions on the executor. `run()` of the `io_context` does not return before `stop`.
 /// @par Example
@@ -135,7 +135,7 @@ public:
     PEERKIT_DECL void attach(std::string_view name, replicated_map& map);
     PEERKIT_DECL void attach(std::string_view name, partitioned_map& map);
     /// @}
-    /// Sets a function that can change what `/live`, `/health` and `/ready` report. It is called for each of these requests.
+    /// Sets a function that can change what `/live`, `/health` and `/ready` report. It runs for each such request.
     PEERKIT_DECL void on_health(std::function<void(node_health&)> complete);
     /// @cond
     template <detail::NotPlainHandler<node_health&> Handler>

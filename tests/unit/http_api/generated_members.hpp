@@ -55,12 +55,11 @@ inline peerkit::gossip::member_snapshot generated_members(std::uint32_t count) {
         row.state = membership::member_state{one_of(4)};
         row.is_self = i == 0;
         row.since += std::chrono::seconds{one_of(100)};
-        row.link.endpoint =
-            one_of(2) == 0 ? row.record().first_endpoint() : ip_endpoint{ip_address::v4(192, 0, 2, 7), 1};
-        row.link.smoothed_us = one_of(3) * (i + 1);
-        if (one_of(2) == 0) row.link.heard = row.since;
-        row.link.path.kind = gossip::path_kind{one_of(4)};
-        row.link.path.hidden = one_of(2) == 0;
+        row.link.trip = one_of(3) == 0 ? std::uint16_t{} : static_cast<std::uint16_t>(random());
+        row.link.heard = one_of(3);
+        ip_endpoint const elsewhere{ip_address::v4(192, 0, 2, 7), 1};
+        row.complete({}, {.endpoint = one_of(2) == 0 ? row.record().first_endpoint() : elsewhere,
+                          .path = {.kind = gossip::path_kind{one_of(4)}, .hidden = one_of(2) == 0}});
         index->set(i, std::move(row), membership::detail::edition{1});
     }
     return gossip::member_snapshot{std::move(index)};

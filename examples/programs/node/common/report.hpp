@@ -51,8 +51,8 @@ public:
     /// "<time> message <topic> from <name>: <payload>", or the same as JSON.
     void message(message_text const& what) const;
     /// "<time> members 3 alive, 1 dead: a b c d(dead)", or the same as JSON.
-    /// Only `output_detail::all` names more than ten members. With `output_detail::changes`, the line appears only while
-    /// it has the names, and if it has changed.
+    /// Only `output_detail::all` names more than ten members. With `output_detail::changes`, the line appears only
+    /// while it has the names, and if it has changed.
     void members(peerkit::net::node_base const& of);
 
     void notice(peerkit::discovery::notice const& told);

@@ -9,11 +9,11 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 namespace detail {
 
-/// Visits the members whose id may begin with `prefix`. The index sorts them by the first eight digits.
-inline void for_each_near_id(membership::member_index const& index, std::string_view prefix,
+/// Visits the members of one fitness whose id may begin with `prefix`. The index sorts them by the first eight digits.
+inline void for_each_near_id(membership::member_index const& index, membership::fitness level, std::string_view prefix,
                              member_choice::visitor const& visit) {
     prefix = prefix.substr(0, 8);
-    auto const by_id = index.find(membership::term::id());
+    auto const by_id = index.find(membership::term::any(), level, level);
     auto const digits_at = [&](std::size_t rank) {
         return to_string(index[by_id[rank]].record().short_id()).substr(0, prefix.size());
     };
@@ -26,28 +26,6 @@ inline void for_each_near_id(membership::member_index const& index, std::string_
             last = middle;
     }
     for (; first < by_id.size() && digits_at(first) == prefix; ++first) visit(gossip::member_view{index[by_id[first]]});
-}
-
-/// Visits the members that may match a query. Records lie scattered on the heap, so a scan prefetches them.
-template <typename F>
-void for_each_candidate(membership::member_index const& index, gossip::member_query const& query, F const& visit) {
-    auto const slots = index.candidates(query);
-    std::size_t const count = slots ? slots->size() : index.end();
-    auto const row_at = [&](std::size_t i) {
-        return index.row(slots ? (*slots)[i] : static_cast<membership::slot>(i));
-    };
-    for (std::size_t i = 0; i < count; ++i) {
-#if defined(__GNUC__)
-        constexpr std::size_t lookahead = 6, cache_line = 64;
-        if (auto const* const later = i + lookahead < count ? row_at(i + lookahead) : nullptr) {
-            std::byte const* const record = later->record_bytes.data();
-            __builtin_prefetch(record - 2); // its size
-            __builtin_prefetch(record + cache_line);
-            __builtin_prefetch(record + wire::record_layout::min_size);
-        }
-#endif
-        if (auto const* const row = row_at(i)) visit(gossip::member_view{*row});
-    }
 }
 
 } // namespace detail
@@ -92,17 +70,19 @@ PEERKIT_DECL void member_choice::read_states(std::string_view list, parameter_re
 PEERKIT_DECL void member_choice::for_each_match(gossip::member_snapshot const& among, visitor const& visit) const {
     using membership::fitness;
     using membership::member_state;
-    auto const on_candidate = [&](gossip::member_view const& m) {
-        if (!has_state(m.state()) || !query.matches(m)) return;
-        if (impaired && m.impairment() == gossip::impairment::none) return;
+    auto const on_match = [&](gossip::member_view const& m) {
+        if (!has_state(m.state()) || (impaired && m.impairment() == gossip::impairment::none)) return;
         if (id_prefix.empty() || m.id().to_string().starts_with(id_prefix)) visit(m);
     };
+    if (!query.name.empty() || (id_prefix.empty() && has_state(member_state::alive) && !impaired))
+        return among.for_each(query, on_match);
+    auto const on_candidate = [&](gossip::member_view const& m) {
+        if (query.matches(m)) on_match(m);
+    };
     membership::member_index const& index = among.index();
-    if (!id_prefix.empty()) return detail::for_each_near_id(index, id_prefix, on_candidate);
-    if (!query.name.empty() || (has_state(member_state::alive) && !impaired))
-        return detail::for_each_candidate(index, query, on_candidate);
     auto const read = [&](member_state state, fitness level) {
         if (!has_state(state)) return;
+        if (!id_prefix.empty()) return detail::for_each_near_id(index, level, id_prefix, on_candidate);
         index.find(membership::term::any(), level, level).for_each([&](membership::slot at) {
             on_candidate(gossip::member_view{index[at]});
         });
@@ -110,6 +90,7 @@ PEERKIT_DECL void member_choice::for_each_match(gossip::member_snapshot const& a
     read(member_state::alive, fitness::impaired);
     read(member_state::suspect, fitness::suspected_and_impaired);
     if (impaired) return;
+    read(member_state::alive, fitness::stable);
     read(member_state::suspect, fitness::suspected);
     read(member_state::dead, fitness::dead);
     read(member_state::left, fitness::left);

@@ -7,7 +7,8 @@
 #include <peerkit/http_api/detail/member_lists.hpp>
 #include <peerkit/http_api/detail/node_json.hpp>
 #include <peerkit/net/health_checks.hpp>
-#include <peerkit/node/io/scrape_target_writer.hpp>
+#include <peerkit/node/detail/scrape_target_writer.hpp>
+#include <peerkit/services/detail/usable_service.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -20,9 +21,9 @@ namespace net::detail {
 
 /// `net::is_usable` for a member of a snapshot.
 [[nodiscard]] inline bool is_usable_instance(gossip::member_view const& member, wire::service_view const& offered) {
-    if (!member.reachable() || offered.health == service_health::critical) return false;
-    return offered.health != service_health::unknown || member.snapshot_row()->entries().empty() ||
-           !member.entry(health_reason_key(offered.name));
+    return peerkit::node::detail::is_usable(member.state(), offered.health, [&] {
+        return !member.snapshot_row()->entries().empty() && member.entry(health_reason_key(offered.name));
+    });
 }
 
 /// Once a list turns out to be long, reserves room for the whole cluster, so that it is not copied as it grows.
@@ -105,7 +106,7 @@ PEERKIT_DECL std::string member_lists::services(member_choice choice, bool only_
 
 PEERKIT_DECL std::string member_lists::scrape_targets(ip_endpoint const& own_target) const {
     scrape_target_writer out{cluster_.size()};
-    member_choice{}.for_each(cluster_, [&](gossip::member_view const& member) {
+    cluster_.for_each({}, [&](gossip::member_view const& member) {
         wire::record_view const record = member.record();
         if (record.api_port() == 0 && !member.is_self()) return;
         out.add(record.api_port() == 0 ? own_target : ip_endpoint{member.endpoint().address, record.api_port()},

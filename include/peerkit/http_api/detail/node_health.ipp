@@ -4,7 +4,6 @@
 #define PEERKIT_HTTP_API_DETAIL_NODE_HEALTH_IPP
 
 #include <peerkit/core/detail/json_writer.hpp>
-#include <peerkit/http_api/detail/member_choice.hpp>
 #include <peerkit/http_api/detail/node_health.hpp>
 #include <peerkit/http_api/detail/node_json.hpp>
 
@@ -34,9 +33,8 @@ inline void write_texts(json_writer& out, std::string_view name, std::vector<std
 inline void write_lists(json_writer& out, node_health const& health) {
     out.reserve(health.members.size() * typical_member_json_bytes);
     out.key("members").open('[');
-    member_choice all;
-    all.query.departed = true;
-    all.for_each(health.members, [&](gossip::member_view const& member) { write_json(out, member, health.taken_at); });
+    health.members.for_each({.departed = true},
+                            [&](gossip::member_view const& member) { write_json(out, member, health.taken_at); });
     out.close(']').key("candidates").open('[');
     for (candidate_info const& candidate : health.candidates) write_json(out, candidate);
     out.close(']');

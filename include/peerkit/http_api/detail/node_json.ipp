@@ -43,7 +43,7 @@ PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& m, tim
         out.field("impairment", to_string(reason));
     if (auto const rtt = m.round_trip()) out.field("round_trip_us", detail::microseconds(rtt->smoothed));
     if (auto const heard = m.last_heard(now)) out.field("heard_since_ms", detail::milliseconds(now - *heard));
-    detail::write_path(out, m.snapshot_row()->link.path);
+    detail::write_path(out, m.snapshot_row()->path());
     out.key("addresses").open('[');
     if (reached_at) out.value(reached_at);
     for (typed_address const& a : record.addresses()) {

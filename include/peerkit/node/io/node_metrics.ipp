@@ -8,7 +8,7 @@
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/net/node_metrics.hpp>
-#include <peerkit/node/io/scrape_target_writer.hpp>
+#include <peerkit/node/detail/scrape_target_writer.hpp>
 #include <peerkit/sys/host.hpp>
 
 #include <algorithm>

@@ -70,7 +70,7 @@ TEST_CASE("a member's document is the same as that of its copy") {
     auto const cluster = api_test::generated_members(300);
     auto const now = peerkit::time_point{} + std::chrono::hours{1};
     for (auto const& member : cluster.members({.departed = true})) {
-        auto const copy = peerkit::net::detail::copy_member(member, member.snapshot_row()->link.path, now);
+        auto const copy = peerkit::net::detail::copy_member(member, member.snapshot_row()->path(), now);
         REQUIRE(json_of(member, now) == json_of_copy(copy));
     }
 }
@@ -81,12 +81,13 @@ TEST_CASE("a member's document has its state, addresses, labels and services") {
     about.labels = {{"zone", "a"}};
     about.services = {{"sql", 5432, "", peerkit::service_health::critical, 0}};
     auto row = api_test::row_of(about, peerkit::node_id{{std::byte{1}}});
-    row.link = {.endpoint = row.record().first_endpoint(), .smoothed_us = 250};
+    row.link.trip = 0x4321;
+    auto const rtt = peerkit::gossip::member_view{row}.round_trip().value().smoothed / std::chrono::microseconds{1};
     std::string const text = member_json(row);
+    CHECK(text.find(R"("round_trip_us":)" + std::to_string(rtt) + ',') != std::string::npos);
     for (std::string const part :
-         {R"({"name":"db1",)", R"("version":"\"1")", R"("state":"alive")", R"("round_trip_us":250)",
-          R"("addresses":["192.0.2.7:9000"])", R"("labels":{"zone":"a"})",
-          R"({"name":"sql","port":5432,"info":"","health":"critical","version":0})"}) {
+         {R"({"name":"db1",)", R"("version":"\"1")", R"("state":"alive")", R"("addresses":["192.0.2.7:9000"])",
+          R"("labels":{"zone":"a"})", R"({"name":"sql","port":5432,"info":"","health":"critical","version":0})"}) {
         CAPTURE(part);
         CHECK(text.find(part) != std::string::npos);
     }
@@ -96,9 +97,9 @@ TEST_CASE("the address at which a member is reached comes first, also if the mem
     peerkit::description about{.name = "db1"};
     about.addresses = {{peerkit::ip_address::v4(10, 0, 0, 1), 0, {}}, {peerkit::ip_address::v4(10, 0, 0, 2), 0, {}}};
     auto m = api_test::row_of(about, peerkit::node_id{{std::byte{1}}});
-    m.link.endpoint = {peerkit::ip_address::v4(10, 0, 0, 2), 9000};
+    m.complete({}, {.endpoint = {peerkit::ip_address::v4(10, 0, 0, 2), 9000}});
     CHECK(member_json(m).find(R"("addresses":["10.0.0.2:9000","10.0.0.1:9000"])") != std::string::npos);
-    m.link.endpoint = {peerkit::ip_address::v4(192, 0, 2, 7), 40001};
+    m.complete({}, {.endpoint = {peerkit::ip_address::v4(192, 0, 2, 7), 40001}});
     CHECK(member_json(m).find(R"("addresses":["192.0.2.7:40001","10.0.0.1:9000","10.0.0.2:9000"])") !=
           std::string::npos);
 }

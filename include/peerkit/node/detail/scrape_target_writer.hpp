@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Writes members as targets for Prometheus's HTTP service discovery.
-#ifndef PEERKIT_NODE_IO_SCRAPE_TARGET_WRITER_HPP
-#define PEERKIT_NODE_IO_SCRAPE_TARGET_WRITER_HPP
+#ifndef PEERKIT_NODE_DETAIL_SCRAPE_TARGET_WRITER_HPP
+#define PEERKIT_NODE_DETAIL_SCRAPE_TARGET_WRITER_HPP
 
 #include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/detail/json_writer.hpp>
