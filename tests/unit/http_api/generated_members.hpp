@@ -31,8 +31,9 @@ inline peerkit::membership::snapshot_row row_of(peerkit::description about, peer
     auto const size = wire::encode_record(about, id, 1, false, bytes,
                                           reason == gossip::impairment::none ? byte_view{} : byte_view{block});
     REQUIRE_MESSAGE(size.has_value(), (size ? std::string{} : size.error().message()));
-    return {.record_bytes =
-                membership::shared_bytes{byte_view{bytes}.first(*size + wire::record_layout::signature_size)}};
+    membership::snapshot_row row;
+    row.record_bytes = membership::shared_bytes{byte_view{bytes}.first(*size + wire::record_layout::signature_size)};
+    return row;
 }
 
 /// Returns members in all states, with and without each optional field. Many ids share their first eight digits.
