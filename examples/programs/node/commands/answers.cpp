@@ -87,7 +87,12 @@ std::vector<known_member> members_called(api_target const& api, std::string cons
         found = known_members(api, {{"name", text}, {"departed", "yes"}});
     bool const may_be_id = text.size() >= min_id_digits && text.size() <= 2 * peerkit::node_id::size &&
                            text.find_first_not_of("0123456789abcdef") == std::string::npos;
-    return found.empty() && may_be_id ? known_members(api, {{"id", text}, {"departed", "yes"}}) : found;
+    if (found.empty() && may_be_id) found = known_members(api, {{"id", text}, {"departed", "yes"}});
+    if (!found.empty()) return found;
+    // The filter `name` does not know the name that a revoked member had before its revocation.
+    found = known_members(api, {{"state", "left"}});
+    std::erase_if(found, [&](known_member const& m) { return m.name != text; });
+    return found;
 }
 
 known_member find_member(std::vector<known_member> const& among, std::string const& text) {
