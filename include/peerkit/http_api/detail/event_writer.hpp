@@ -8,13 +8,14 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/impairment.hpp>
+#include <peerkit/gossip/member_view.hpp>
+#include <peerkit/gossip/members/shared_bytes.hpp>
 #include <peerkit/net/node_base.hpp>
 
-#include <functional>
-#include <map>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -48,16 +49,22 @@ public:
     /// Returns the name of a member; if it is not known, the id in hexadecimal digits.
     [[nodiscard]] PEERKIT_DECL std::string name_of(short_id member) const;
 
-    /// Notes what a member announces now. `follow` does that for other members; there is no event for the node itself.
-    PEERKIT_DECL void observe(member_info const& member);
-    /// Returns how long a service of a member has had its health, as far as this object has observed it.
-    [[nodiscard]] PEERKIT_DECL duration health_age(member_info const& member, std::string_view service) const;
+    /// Notes what a member of a snapshot announces now. `follow` does that for other members; there is no event for the
+    /// node itself.
+    PEERKIT_DECL void observe(gossip::member_view const& member, time_point now);
+    /// Returns when a member's service got its present health, as far as this object has observed it.
+    [[nodiscard]] PEERKIT_DECL time_point health_since(gossip::member_view const& member,
+                                                       std::string_view service) const;
 
 private:
     struct observed {
-        description about;
+        membership::shared_bytes record; ///< shared with the node's member table
         gossip::impairment impairment{};
-        std::map<std::string, time_point, std::less<>> health_since; ///< by service
+        time_point first_since{}; ///< `member_view::since` when the member was first observed
+    };
+    struct health_times {
+        time_point unchanged_since{};
+        std::vector<std::pair<std::string, time_point>> changes{}; ///< of the other services
     };
 
     struct naming {
@@ -65,8 +72,14 @@ private:
         time_point changed{};
     };
 
+    PEERKIT_DECL void forget(short_id member) noexcept;
+    /// Keeps the ages of a member's services when a suspicion resets its `since`.
+    PEERKIT_DECL void keep_ages(gossip::member_view const& member);
+
     std::unordered_map<short_id, naming> names_;
     std::unordered_map<short_id, observed> members_;
+    /// Only for members whose `since` does not tell, which saves a long list a cache miss for each of the others.
+    std::unordered_map<short_id, health_times> health_;
     std::vector<std::string> changes_; ///< of the latest event, as sentences
     short_id removed_{};               ///< by the latest event
 };
