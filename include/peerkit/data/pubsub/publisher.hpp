@@ -46,8 +46,14 @@ public:
         : group_{members}, queue_bytes_{options.queue_bytes}, total_bytes_{options.total_bytes},
           stall_timeout_{options.stall_timeout}, counters_{counters} {}
 
-    /// Reconciles a member's cursors with its announced prefixes and its liveness.
+    /// Reconciles another member's cursors with its announced prefixes and its liveness. If only its prefixes have
+    /// changed, this parses only the entries that differ.
     PEERKIT_DECL void on_member_changed(node_id const& member);
+    /// Tracks this node's own subscriptions, for which the group reports no changes. `on_subscribed` is idempotent.
+    /// @{
+    PEERKIT_DECL void on_subscribed(std::string_view prefix);
+    PEERKIT_DECL void on_unsubscribed(std::string_view prefix);
+    /// @}
     PEERKIT_DECL void on_tick();
     /// Called whenever a batch request completes, since that may have freed queue space.
     std::function<void()> on_progress;
@@ -108,6 +114,7 @@ private:
         stream_position next;
         stream_position sent; ///< the furthest position sent, even if that request failed
         std::shared_ptr<pipeline> pipe;
+        std::size_t announcements = 0; ///< a prefix that was removed and added again can be in two entries for a while
         bool is_alive = true;
         bool is_queued = false;
         std::uint64_t epoch = 0;   ///< advances when a failure rewinds `next`, which disowns the batches in flight
@@ -161,9 +168,11 @@ private:
     }
     [[nodiscard]] static constexpr std::size_t parent_of(std::size_t index) noexcept { return index / fanout - 1; }
     [[nodiscard]] PEERKIT_DECL static std::size_t index_of(channel const& chan, node_id const& member);
-    PEERKIT_DECL void update_cursor(std::string const& prefix, node_id const& member,
-                                    group::participant const& participant);
-    PEERKIT_DECL void remove_cursor(std::string const& prefix, node_id const& member);
+    /// Creates the cursor if necessary.
+    PEERKIT_DECL cursor& update_cursor(std::string_view prefix, node_id const& member,
+                                       group::participant const& participant);
+    /// Counts one announcement less, and removes the cursor with the last.
+    PEERKIT_DECL void release_cursor(std::string_view prefix, node_id const& member);
 
     /// Discounts a pause of this process, so that subscribers do not appear to have stalled during it.
     PEERKIT_DECL void discount_pause(time_point now);
@@ -200,7 +209,7 @@ private:
     topic_counters& counters_;
     std::map<std::string, channel, std::less<>> channels_;
     std::map<std::size_t, std::size_t> prefix_lengths_; ///< number of channels per prefix length
-    std::map<node_id, std::set<std::string>> prefixes_; ///< each member's subscriptions
+    std::map<node_id, group::participant> reconciled_;  ///< the other members, as their cursors reflect them
     std::set<std::string> active_;                      ///< channels with queued messages or lagging live subscribers
     std::deque<std::weak_ptr<cursor>> send_queue_;      ///< cursors waiting for a request slot
     std::size_t in_flight_ = 0, probes_in_flight_ = 0, pings_in_flight_ = 0;

@@ -4,6 +4,7 @@
 #define PEERKIT_DATA_PUBSUB_PUBLISHER_IPP
 
 #include <peerkit/core/explain.hpp>
+#include <peerkit/data/pubsub/prefix_changes.hpp>
 #include <peerkit/data/pubsub/publisher.hpp>
 #include <peerkit/gossip/error.hpp>
 
@@ -15,21 +16,32 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 PEERKIT_DECL void publisher::on_member_changed(node_id const& member) {
-    group::participant const* const participant = group_.find(member);
-    std::set<std::string> announced;
-    for (std::size_t i = 0; participant != nullptr && i < participant->parts.size(); ++i) {
-        auto const announcement = msg::subscription_announcement::parse(participant->parts[i]);
-        if (!announcement) continue;
-        for (std::string_view const prefix : announcement->prefixes) announced.emplace(prefix);
+    group::participant const* const found = group_.find(member);
+    group::participant const absent{};
+    group::participant const& current = found != nullptr ? *found : absent;
+    group::participant& previous = reconciled_[member];
+    prefix_changes const changes{previous.parts, current.parts};
+    for (std::string_view const prefix : changes.added) ++update_cursor(prefix, member, current).announcements;
+    for (std::string_view const prefix : changes.removed) release_cursor(prefix, member);
+    if (!previous.parts.empty() && (previous.token != current.token || previous.state != current.state)) {
+        for (std::string_view const prefix : prefix_changes{{}, current.parts}.added)
+            update_cursor(prefix, member, current);
     }
-    for (std::string const& prefix : prefixes_[member]) {
-        if (!announced.contains(prefix)) remove_cursor(prefix, member);
-    }
-    for (std::string const& prefix : announced) update_cursor(prefix, member, *participant);
-    if (announced.empty())
-        prefixes_.erase(member);
+    if (current.parts.empty())
+        reconciled_.erase(member);
     else
-        prefixes_[member] = std::move(announced);
+        previous = current;
+    group_.node().wake_at(group_.node().now());
+}
+
+PEERKIT_DECL void publisher::on_subscribed(std::string_view prefix) {
+    node_id const& self = group_.node().id();
+    update_cursor(prefix, self, *group_.find(self)).announcements = 1;
+    group_.node().wake_at(group_.node().now());
+}
+
+PEERKIT_DECL void publisher::on_unsubscribed(std::string_view prefix) {
+    release_cursor(prefix, group_.node().id());
     group_.node().wake_at(group_.node().now());
 }
 
@@ -179,11 +191,11 @@ PEERKIT_DECL std::size_t publisher::index_of(channel const& chan, node_id const&
     return static_cast<std::size_t>(found - chan.cursors.begin());
 }
 
-PEERKIT_DECL void publisher::update_cursor(std::string const& prefix, node_id const& member,
-                                           group::participant const& participant) {
+PEERKIT_DECL publisher::cursor& publisher::update_cursor(std::string_view prefix, node_id const& member,
+                                                         group::participant const& participant) {
     auto found = channels_.find(prefix);
     if (found == channels_.end()) {
-        found = channels_.emplace(prefix, channel{prefix, topic_log{high_water_}}).first;
+        found = channels_.emplace(prefix, channel{std::string{prefix}, topic_log{high_water_}}).first;
         ++prefix_lengths_[prefix.size()];
     }
     channel& chan = found->second;
@@ -192,28 +204,32 @@ PEERKIT_DECL void publisher::update_cursor(std::string const& prefix, node_id co
     if (!*it || (*it)->token != participant.token) {
         // A new token means that the subscriber restarted or reopened pub/sub, so it starts at the end of the log.
         stream_position const end = chan.log.end();
+        std::size_t const announcements = *it ? (*it)->announcements : 0;
         *it = std::make_shared<cursor>(
             cursor{&chan, member, participant.token, end, end, end,
-                   std::make_shared<pipeline>(group_.node(), pipeline::options{.is_bulk = true})});
+                   std::make_shared<pipeline>(group_.node(), pipeline::options{.is_bulk = true}), announcements});
         (*it)->last_ack = (*it)->last_progress = group_.node().now();
     }
     cursor& sub = **it;
     // A dead member keeps its cursor, so that it can catch up or learn of its gap if it returns.
     sub.is_alive = participant.may_be_alive();
     sub.retry_at = time_point::min();
-    if (sub.acked == chan.log.end()) return;
-    active_.insert(prefix);
+    if (sub.acked == chan.log.end()) return sub;
+    active_.insert(chan.prefix);
     enqueue(*it);
+    return sub;
 }
 
-PEERKIT_DECL void publisher::remove_cursor(std::string const& prefix, node_id const& member) {
+PEERKIT_DECL void publisher::release_cursor(std::string_view prefix, node_id const& member) {
     auto const found = channels_.find(prefix);
     channel& chan = found->second;
-    chan.cursors.erase(chan.cursors.begin() + static_cast<std::ptrdiff_t>(index_of(chan, member)));
+    auto const sub = chan.cursors.begin() + static_cast<std::ptrdiff_t>(index_of(chan, member));
+    if (--(*sub)->announcements != 0) return;
+    chan.cursors.erase(sub);
     if (!chan.cursors.empty()) return;
     counters_.queued_bytes -= chan.log.size();
     if (--prefix_lengths_[prefix.size()] == 0) prefix_lengths_.erase(prefix.size());
-    active_.erase(prefix);
+    active_.erase(chan.prefix);
     channels_.erase(found);
 }
 
@@ -480,25 +496,25 @@ PEERKIT_DECL void publisher::on_response(cursor_pointer const& sub, sent_batch c
 }
 
 PEERKIT_DECL std::string_view publisher::check_invariants() const {
-    std::size_t size = 0, cursors = 0, active = 0, in_flight = 0;
+    std::size_t size = 0, announcements = 0, active = 0, in_flight = 0;
     std::ptrdiff_t queued = 0;
     std::map<std::size_t, std::size_t> lengths;
     for (auto const& [prefix, chan] : channels_) {
         if (auto const broken = check_channel(chan); !broken.empty()) return broken;
         if (chan.log.size() > queue_bytes_ + max_framing) return "publisher: a log exceeds queue_bytes";
         size += chan.log.size();
-        cursors += chan.cursors.size();
+        for (cursor_pointer const& sub : chan.cursors) announcements += sub->announcements;
         active += active_.count(prefix);
         for (cursor_pointer const& sub : chan.cursors) in_flight += sub->pipe->in_flight();
         queued += std::ranges::count_if(chan.cursors, &cursor::is_queued);
         ++lengths[prefix.size()];
     }
     std::size_t subscriptions = 0;
-    for (auto const& [member, prefixes] : prefixes_) subscriptions += prefixes.size();
+    for (auto const& [id, member] : group_.members()) subscriptions += prefix_changes{{}, member.parts}.added.size();
 
     if (size != counters_.queued_bytes) return "publisher: queued bytes are miscounted";
     if (size > total_bytes_ + max_framing) return "publisher: the logs exceed total_bytes";
-    if (lengths != prefix_lengths_ || active != active_.size() || cursors != subscriptions)
+    if (lengths != prefix_lengths_ || active != active_.size() || announcements != subscriptions)
         return "publisher: an index differs from the channels";
     if (queued != std::ranges::count(send_queue_, false, [](auto const& sub) { return sub.expired(); }))
         return "publisher: the send queue differs from the queued cursors";
@@ -516,6 +532,7 @@ PEERKIT_DECL std::string_view publisher::check_channel(channel const& chan) cons
     if (chan.log.end() > high_water_) return "publisher: a log is beyond the high-water mark";
     bool has_work = !chan.log.empty() || chan.new_messages != 0;
     for (cursor_pointer const& sub : chan.cursors) {
+        if (sub->announcements == 0) return "publisher: a cursor is not announced";
         if (sub->acked > sub->next || sub->next > sub->sent || sub->sent > chan.log.end())
             return "publisher: acked <= next <= sent <= end is violated";
         if (sub->in_flight == 0 && sub->next != sub->acked)

@@ -28,14 +28,12 @@ PEERKIT_DECL pubsub_machine::pubsub_machine(host& node, topic_options const& opt
 PEERKIT_DECL result<void> pubsub_machine::subscribe(std::string const& prefix) {
     if (auto const checked = prefix.empty() ? result<void>{} : wire::check_topic(prefix); !checked) return checked;
     if (auto const added = subscriber_.add(prefix); !added) return added;
-    // The group reports no changes for this node, so tell the local publisher directly.
-    publisher_.on_member_changed(group_.node().id());
+    publisher_.on_subscribed(prefix);
     return {};
 }
 
 PEERKIT_DECL void pubsub_machine::unsubscribe(std::string const& prefix) {
-    subscriber_.remove(prefix);
-    publisher_.on_member_changed(group_.node().id());
+    if (subscriber_.remove(prefix)) publisher_.on_unsubscribed(prefix);
 }
 
 PEERKIT_DECL result<void> pubsub_machine::publish_now(std::string_view topic, byte_view payload) {

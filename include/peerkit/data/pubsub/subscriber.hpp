@@ -53,7 +53,8 @@ public:
 
     /// Subscribes to a valid prefix. Idempotent; fails with `too_many_subscriptions` if no entry has space.
     [[nodiscard]] PEERKIT_DECL result<void> add(std::string const& prefix);
-    PEERKIT_DECL void remove(std::string const& prefix);
+    /// Returns false if there was no such subscription.
+    [[nodiscard]] PEERKIT_DECL bool remove(std::string const& prefix);
     /// Acknowledges a delivered batch. Call it exactly once per batch.
     PEERKIT_DECL void confirm(received_batch const& batch);
     [[nodiscard]] std::map<std::string, prefix_stats> const& stats() const noexcept { return stats_; }

@@ -28,12 +28,13 @@ PEERKIT_DECL result<void> subscriber::add(std::string const& prefix) {
     return {};
 }
 
-PEERKIT_DECL void subscriber::remove(std::string const& prefix) {
+PEERKIT_DECL bool subscriber::remove(std::string const& prefix) {
     auto const removed = part_of_.extract(prefix);
-    if (!removed) return;
+    if (!removed) return false;
     parts_[removed.mapped()].erase(prefix);
     stats_.erase(prefix);
     announce(removed.mapped());
+    return true;
 }
 
 PEERKIT_DECL void subscriber::confirm(received_batch const& batch) {

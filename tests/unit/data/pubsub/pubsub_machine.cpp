@@ -5,11 +5,14 @@
 #include <doctest/doctest.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include <support/allocations.hpp>
 #include <support/data_clusters.hpp>
+#include <support/lone_host.hpp>
 
 using namespace std::chrono_literals;
 using peerkit::data::data_error;
@@ -43,6 +46,52 @@ TEST_CASE("the backlog counts the messages that a subscriber has not acknowledge
     CHECK(flushed.error().field() == "backlog");
     CHECK(flushed.error().position() == 30);
     CHECK(c.run(0, c[0].flush(1min)));
+}
+
+TEST_CASE("a change of one subscription allocates as little among 3,000 as among 300") {
+    using peerkit::data::detail::pubsub_machine;
+    auto const allocations = [](int subscriptions) {
+        tests::lone_host near, far;
+        far.self = tests::numbered_id(1);
+        far.members[far.self] = far.members[near.self];
+        pubsub_machine subscriber{near, {}, [](auto const&) {}}, publisher{far, {}, [](auto const&) {}};
+        auto const gossip = [&] {
+            near.pass(1s);
+            subscriber.on_tick();
+            far.all_entries = near.all_entries;
+            publisher.on_event({.kind = peerkit::gossip::event_kind::member_updated, .subject = near.self});
+        };
+        for (int i = 0; i < subscriptions; ++i) REQUIRE(subscriber.subscribe("p/" + std::to_string(i) + '/'));
+        gossip();
+        std::uint64_t const before = tests::allocations::count();
+        subscriber.unsubscribe("p/7/");
+        gossip();
+        CHECK(publisher.subscribers("p/7/a").empty());
+        REQUIRE(subscriber.subscribe("p/7/"));
+        gossip();
+        CHECK(publisher.subscribers("p/7/a").size() == 1);
+        std::uint64_t const used = tests::allocations::count() - before;
+        CHECK(publisher.check_invariants().empty());
+        CHECK(subscriber.check_invariants().empty());
+        return used;
+    };
+    // Each entry of about a hundred prefixes is still copied.
+    CHECK(allocations(3'000) < allocations(300) + 1'000);
+}
+
+TEST_CASE("a prefix that is announced in two entries lasts until it has left both") {
+    tests::lone_host host;
+    peerkit::data::detail::pubsub_machine topics{host, {}, [](auto const&) {}};
+    peerkit::node_id const peer = tests::numbered_id(1);
+    auto const event = host.add_member(peer, 1, peerkit::as_bytes("\1t"));
+    auto const entry = host.all_entries.begin()->second;
+    host.all_entries[{peer, host.name + "/1"}] = {peer, host.name + "/1", entry.value, 2};
+    for (std::size_t const subscribers : {1U, 1U, 0U}) {
+        topics.on_event(event);
+        CHECK(topics.subscribers("t").size() == subscribers);
+        CHECK(topics.check_invariants().empty());
+        if (!host.all_entries.empty()) host.all_entries.erase(host.all_entries.begin());
+    }
 }
 
 TEST_CASE("invalid pub/sub options are rejected") {
