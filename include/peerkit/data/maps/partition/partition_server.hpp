@@ -51,7 +51,7 @@ public:
     PEERKIT_DECL void handle(group::request const& request, msg::call_batch_request const& batch);
     PEERKIT_DECL void handle(group::request const& request, msg::fetch_record_request const& message);
     /// Serves a page of keys from the partitions whose primary is this node. Builds it with a k-way merge of their
-    /// sorted indexes, and keeps no state between requests.
+    /// sorted indexes, which it searches once per page, and keeps no state between requests.
     ///
     /// Within a view every key has exactly one primary, so the pages of different nodes never share a key.
     PEERKIT_DECL void handle(group::request const& request, msg::list_keys_request const& message);

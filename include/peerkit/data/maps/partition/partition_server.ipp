@@ -7,7 +7,6 @@
 #include <peerkit/data/maps/storage/backup_format.hpp>
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <set>
 #include <span>
@@ -57,39 +56,49 @@ PEERKIT_DECL void partition_server::handle(group::request const& request, msg::l
     bool const is_export = request.kind == request_kind::export_keys;
     std::uint64_t const now = store_.clock().now();
     struct head {
-        record version;
+        record_key key;
+        stored_record const* stored;
         replica const* source;
+        key_index::cursor rest;
     };
-    std::map<record_key, head> heads; // each partition's next key
-    auto const advance = [&](replica const& source, record_key first) {
-        source.index().for_each(first, [&](record const& candidate) {
+    // Moves to the partition's next key, and returns false if it has none.
+    auto const advance = [&](head& next) {
+        while ((next.stored = next.rest.next()) != nullptr) {
+            record const candidate = next.stored->view();
+            next.key = candidate.key;
             // Counters sort after all values, so either condition marks the end of a listing.
             if (!is_export && (candidate.key.is_counter || !candidate.key.text.starts_with(message.prefix)))
                 return false;
-            bool const is_listed =
-                is_export ? backup_entry::includes(candidate, now) : presence_.value_of(source, candidate).has_value();
-            if (is_listed) heads.emplace(candidate.key, head{candidate, &source});
-            return !is_listed;
-        });
+            if (is_export ? backup_entry::includes(candidate, now)
+                          : presence_.value_of(*next.source, candidate).has_value())
+                return true;
+        }
+        return false;
     };
     record_key const first =
         is_export ? backup_entry::decode_key(message.first) : record_key{std::max(message.prefix, message.first)};
+    std::vector<head> heads;
+    heads.reserve(partition_count);
     for (std::size_t i = 0; i < partition_count; ++i) {
         replica const* const local = store_.find(i);
-        if (local != nullptr && placement_.is_primary(i)) advance(*local, first);
+        if (local == nullptr || !placement_.is_primary(i)) continue;
+        if (head next{{}, nullptr, local, {local->index(), first}}; advance(next)) heads.push_back(next);
     }
+    auto const is_later = [](head const& left, head const& right) { return right.key < left.key; };
+    std::ranges::make_heap(heads, is_later);
 
     msg::key_page_builder page{group::begin_response()};
     auto const add = [&](head const& next) {
-        if (!is_export) return page.add(next.version.key.text, next.source->value_of(next.version));
-        auto const [key, value] = backup_entry::encode(next.version);
+        if (!is_export) return page.add(next.key.text, next.source->value_of(next.stored->view()));
+        auto const [key, value] = backup_entry::encode(next.stored->view());
         return page.add(key, value);
     };
-    for (std::uint64_t count = 0; count < message.limit && !heads.empty(); ++count) {
-        auto const [key, smallest] = *heads.begin();
-        if (!add(smallest)) break;
-        heads.erase(heads.begin());
-        advance(*smallest.source, {msg::key_after(key.text), key.is_counter});
+    for (std::uint64_t count = 0; count < message.limit && !heads.empty() && add(heads.front()); ++count) {
+        std::ranges::pop_heap(heads, is_later);
+        if (advance(heads.back()))
+            std::ranges::push_heap(heads, is_later);
+        else
+            heads.pop_back();
     }
     group_.node().respond(request.id, page.finish(/*has_more=*/!heads.empty()));
 }

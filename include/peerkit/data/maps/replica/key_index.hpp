@@ -34,19 +34,37 @@ public:
     /// Replaces the contents with these records, except for tombstones. It is much faster than inserting them in turn.
     PEERKIT_DECL void assign(std::vector<stored_record const*> records);
 
+    /// Iterates over the records in key order. Any change to the index invalidates it.
+    class cursor {
+    public:
+        /// Starts at the first record that is not less than `first`.
+        cursor(key_index const& index, record_key first) noexcept : index_{&index}, branch_{index.find_branch(first)} {
+            auto const& leaves = *index.branches_[branch_].leaves;
+            if (leaves.size > 1) leaf_ = leaves.floor_index(first); // saves cache misses in a small partition
+            record_ = leaves.items[leaf_]->lower_bound(first);
+        }
+        /// Returns the next record, or null at the end.
+        [[nodiscard]] stored_record const* next() noexcept {
+            for (; branch_ < index_->branches_.size(); ++branch_, leaf_ = 0) {
+                for (auto const& leaves = *index_->branches_[branch_].leaves; leaf_ < leaves.size;
+                     ++leaf_, record_ = 0) {
+                    if (record_ < leaves.items[leaf_]->size) return leaves.items[leaf_]->items[record_++];
+                }
+            }
+            return nullptr;
+        }
+
+    private:
+        key_index const* index_;
+        std::size_t branch_, leaf_ = 0, record_ = 0;
+    };
+
     /// Calls `visit(record)` in key order, starting at `first`, until it returns false.
     template <typename Visit>
     void for_each(record_key first, Visit&& visit) const {
-        std::size_t branch_index = find_branch(first), leaf_index = branches_[branch_index].leaves->floor_index(first);
-        std::size_t record_index = branches_[branch_index].leaves->items[leaf_index]->lower_bound(first);
-        for (; branch_index < branches_.size(); ++branch_index, leaf_index = 0) {
-            for (auto const& leaves = *branches_[branch_index].leaves; leaf_index < leaves.size;
-                 ++leaf_index, record_index = 0) {
-                for (leaf const& records = *leaves.items[leaf_index]; record_index < records.size; ++record_index) {
-                    if (!visit(records.items[record_index]->view())) return;
-                }
-            }
-        }
+        cursor position{*this, first};
+        for (auto const* stored = position.next(); stored != nullptr && visit(stored->view());)
+            stored = position.next();
     }
 
     /// @see replica::dismantle
