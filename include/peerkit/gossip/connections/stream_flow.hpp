@@ -118,7 +118,8 @@ public:
         auto const take = [&](std::uint16_t index, item const& next) {
             auto& in_lane = scheduled[static_cast<std::size_t>(next.kind)];
             bool const overtakes = next.size <= (is_bulk(next.kind) ? limits::datagram_payload : max_overtaking);
-            if (overtakes ? bytes >= overtaking_limit() : in_lane || !scheduler_.is_free(next.kind)) return false;
+            if (overtakes ? bytes >= overtaking_limit(next.size) : in_lane || !scheduler_.is_free(next.kind))
+                return false;
             if (bytes - in_flight() >= max_burst) {
                 resume_at_ = now + burst_gap;
                 return false;
@@ -189,7 +190,9 @@ private:
     };
 
     /// Small messages may exceed the window, by enough for a full table of requests to outlast a rise in the RTT.
-    [[nodiscard]] std::size_t overtaking_limit() const noexcept {
+    /// A table of larger ones would expire in a slow link's buffers, so they get only enough to pass the scheduler's.
+    [[nodiscard]] std::size_t overtaking_limit(std::size_t size) const noexcept {
+        if (size > limits::datagram_payload) return 2 * window_.size() + frame_size();
         return std::max(window_.size(), std::size_t{96} << 10U) + limits::stream_frame;
     }
     void await_report(time_point now) noexcept {
