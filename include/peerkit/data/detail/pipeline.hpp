@@ -48,8 +48,8 @@ public:
 
     /// Must be owned by a `shared_ptr`.
     pipeline(host& node, options const& config) noexcept
-        : node_{node}, window_{config.min_window, initial_window, tolerated_delay}, is_bulk_{config.is_bulk},
-          expected_response_{config.expected_response} {}
+        : node_{node}, window_{config.min_window, std::max(config.min_window, initial_window), tolerated_delay},
+          is_bulk_{config.is_bulk}, expected_response_{config.expected_response} {}
 
     [[nodiscard]] std::size_t in_flight() const noexcept { return in_flight_; }
     [[nodiscard]] std::size_t window() const noexcept { return window_.size(); }

@@ -9,6 +9,7 @@
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/maps/partition/call_batcher.hpp>
+#include <peerkit/data/maps/partition/call_window.hpp>
 #include <peerkit/data/maps/partition/pending_calls.hpp>
 #include <peerkit/data/maps/partition/placement.hpp>
 #include <peerkit/data/maps/replica/map_machine.hpp>
@@ -30,7 +31,8 @@ namespace data::detail {
 /// Sends each call to an owner, and retries with exponential backoff until its deadline.
 ///
 /// An unfinished call is queued, in flight or waiting to retry, so it has one attempt at a time. Each owner has a
-/// pipeline and a queue for reads and another for writes, so a slow owner or disk does not delay the other calls.
+/// *lane* for reads and another for writes, so a slow owner or disk does not delay the other calls. An overloaded lane
+/// sheds load: it skips the calls that would expire in flight, and leaves them to expire in its queue.
 class partition_client {
 public:
     using value_handler = std::function<void(result<std::optional<std::string>>)>;
@@ -82,23 +84,34 @@ private:
         [[nodiscard]] bool is_cancelled() const { return is_wanted && !is_wanted(); }
     };
     using call_pointer = std::shared_ptr<call_state>;
+    using call_queue = std::multimap<time_point, call_pointer>; ///< by deadline
     struct lane {
-        std::shared_ptr<pipeline> pipe{};
-        std::multimap<time_point, call_pointer> queue{}; ///< by deadline
+        std::shared_ptr<pipeline> pipe{}; ///< limits the requests in flight, each a batch of calls
+        call_window window{};             ///< limits the bytes
+        call_queue queue{};
         std::size_t calls_in_flight = 0;
-        std::size_t expected_result = 0; ///< the size of the largest recent result
+        std::size_t bytes_in_flight = 0, bytes_queued = 0; ///< of the encoded calls
+        std::size_t expected_result = 0;                   ///< the size of the largest recent result
         /// The owner's clock offset plus the one-way latency, in microseconds modulo 2^64.
         std::uint64_t arrival_offset = 0;
+
+        [[nodiscard]] std::size_t load() const noexcept { return bytes_in_flight + calls_in_flight * expected_result; }
+        [[nodiscard]] std::size_t backlog() const noexcept { return bytes_queued + queue.size() * expected_result; }
+        [[nodiscard]] bool has_room(call_state const& call) const {
+            return window.has_room(load(), call.encoded.size() + expected_result) && pipe->has_room();
+        }
     };
 
     [[nodiscard]] PEERKIT_DECL lane& lane_for(call_state const& call, storage_node const& owner);
-    [[nodiscard]] PEERKIT_DECL call_pointer dequeue(lane& route);
+    [[nodiscard]] PEERKIT_DECL call_pointer dequeue(lane& route, call_queue::iterator position);
+    /// The oldest queued call that has time to complete, or else the newest. The queue must not be empty.
+    [[nodiscard]] PEERKIT_DECL static call_queue::iterator next_to_send(lane& route, time_point now);
     /// Returns null if the partition has no owner.
     [[nodiscard]] PEERKIT_DECL storage_node const* choose_owner(call_state const& call) const noexcept;
     PEERKIT_DECL void start(call_state call, duration timeout);
     /// Sends the call if its lane has room, and otherwise queues it.
     PEERKIT_DECL void submit(call_pointer const& call, time_point now);
-    PEERKIT_DECL void send_queued(lane& route);
+    PEERKIT_DECL void send_queued(lane& route, time_point now);
     PEERKIT_DECL void send(call_pointer const& call, storage_node const& owner, lane& route, time_point now);
     PEERKIT_DECL void on_success(call_state& call, byte_view body);
     PEERKIT_DECL void on_failure(call_pointer const& call, error const& reason);

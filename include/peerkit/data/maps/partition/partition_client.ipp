@@ -8,6 +8,7 @@
 #include <peerkit/gossip/error.hpp>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -69,7 +70,7 @@ PEERKIT_DECL void partition_client::on_tick() {
     }
     for (auto& [key, route] : lanes_) {
         while (!route.queue.empty() && route.queue.begin()->first <= now) {
-            call_pointer const call = dequeue(route);
+            call_pointer const call = dequeue(route, route.queue.begin());
             complete(*call,
                      call->retries == 0 ? fail(gossip::gossip_error::too_many_requests) : fail(call->last_error));
         }
@@ -82,10 +83,13 @@ PEERKIT_DECL std::string_view partition_client::check_invariants() const {
     std::size_t waiting_writes = 0, queued_bytes = 0;
     for (auto const& [key, route] : lanes_) {
         if (!route.queue.empty() && route.calls_in_flight == 0) return "a call is queued although it could be sent";
+        std::size_t lane_bytes = 0;
         for (auto const& [deadline, call] : route.queue) {
             if (call->pending_id != 0) ++waiting_writes;
-            queued_bytes += call->encoded.size() + queued_call_overhead;
+            lane_bytes += call->encoded.size();
         }
+        if (lane_bytes != route.bytes_queued) return "a lane's backlog is miscounted";
+        queued_bytes += lane_bytes + route.queue.size() * queued_call_overhead;
     }
     if (queued_bytes != queued_bytes_ || queued_bytes > max_queued_bytes) return "queued calls are miscounted";
     for (auto const& [retry_at, call] : retries_) {
@@ -109,38 +113,51 @@ PEERKIT_DECL void partition_client::submit(call_pointer const& call, time_point 
     storage_node const* const owner = choose_owner(*call);
     if (owner == nullptr) return wait_for_owner(call);
     lane& route = lane_for(*call, *owner);
-    if (route.queue.empty() && route.pipe->has_room()) return send(call, *owner, route, now);
+    if (route.queue.empty() && route.has_room(*call)) return send(call, *owner, route, now);
     std::size_t const cost = call->encoded.size() + queued_call_overhead;
     if (queued_bytes_ + cost > max_queued_bytes) return complete(*call, fail(gossip::gossip_error::too_many_requests));
     queued_bytes_ += cost;
+    route.bytes_queued += call->encoded.size();
     route.queue.emplace_hint(route.queue.end(), call->deadline, call);
     group_.node().wake_at(call->deadline);
 }
 
 PEERKIT_DECL partition_client::lane& partition_client::lane_for(call_state const& call, storage_node const& owner) {
     lane& route = lanes_[{owner.id.short_id(), call.is_write()}];
-    if (!route.pipe) route.pipe = std::make_shared<pipeline>(group_.node(), pipeline::options{});
+    constexpr pipeline::options wide_open{.min_window = gossip::detail::send_window::max_size};
+    if (!route.pipe) route.pipe = std::make_shared<pipeline>(group_.node(), wide_open);
     return route;
 }
 
-PEERKIT_DECL partition_client::call_pointer partition_client::dequeue(lane& route) {
-    call_pointer call = std::move(route.queue.extract(route.queue.begin()).mapped());
+PEERKIT_DECL partition_client::call_pointer partition_client::dequeue(lane& route, call_queue::iterator position) {
+    call_pointer call = std::move(route.queue.extract(position).mapped());
+    route.bytes_queued -= call->encoded.size();
     queued_bytes_ -= call->encoded.size() + queued_call_overhead;
     return call;
 }
 
-PEERKIT_DECL void partition_client::send_queued(lane& route) {
-    while (!route.queue.empty() && route.pipe->has_room()) {
-        call_pointer const call = dequeue(route);
+PEERKIT_DECL partition_client::call_queue::iterator partition_client::next_to_send(lane& route, time_point now) {
+    duration const delay = route.pipe->delay();
+    if (route.queue.begin()->first >= now + delay) return route.queue.begin();
+    // Calls are expiring anyway, so spend the bandwidth on one that can also absorb a rise in the delay.
+    auto const viable = route.queue.lower_bound(now + 3 * delay);
+    return viable != route.queue.end() ? viable : std::prev(viable);
+}
+
+PEERKIT_DECL void partition_client::send_queued(lane& route, time_point now) {
+    while (!route.queue.empty()) {
+        auto const next = next_to_send(route, now);
+        if (!route.has_room(*next->second)) return;
+        call_pointer const call = dequeue(route, next);
         // The owners may have changed while the call waited. `on_tick` discards a cancelled call instead of retrying
         // it.
         storage_node const* const owner = choose_owner(*call);
         if (owner == nullptr || call->is_cancelled())
             wait_for_owner(call);
         else if (&lane_for(*call, *owner) == &route)
-            send(call, *owner, route, group_.node().now());
+            send(call, *owner, route, now);
         else
-            submit(call, group_.node().now());
+            submit(call, now);
     }
 }
 
@@ -148,15 +165,22 @@ PEERKIT_DECL void partition_client::send(call_pointer const& call, storage_node 
                                          time_point now) {
     ++in_flight_;
     ++route.calls_in_flight;
+    route.bytes_in_flight += call->encoded.size();
     std::uint64_t sent_at = 0;
     if (call->is_write()) {
         sent_at = group_.node().wall_clock();
         msg::write_key_request::set_expected_arrival(call->encoded, sent_at + route.arrival_offset);
     }
-    auto on_response = [this, call, &route, sent_at](result<byte_view> const& body) {
+    auto on_response = [this, call, &route, sent_at, now, size = route.bytes_in_flight,
+                        calls = route.calls_in_flight](result<byte_view> const& body) {
+        time_point const ended_at = group_.node().now();
         --in_flight_;
         --route.calls_in_flight;
+        route.bytes_in_flight -= call->encoded.size();
         if (body) route.expected_result = std::max(body->size(), route.expected_result - route.expected_result / 16);
+        // A failure may be quicker than the path allows, and so is evidence only of congestion.
+        if (body || ended_at - now > route.pipe->delay())
+            route.window.on_response({now, size + calls * route.expected_result}, ended_at, route.backlog());
         // This rejection carries the owner's clock, so the retry can succeed however far the two clocks are apart.
         if (!body && body.error() == data_error::write_is_late)
             route.arrival_offset = body.error().position() - sent_at;
@@ -164,7 +188,7 @@ PEERKIT_DECL void partition_client::send(call_pointer const& call, storage_node 
             on_success(*call, *body);
         else
             on_failure(call, body.error());
-        send_queued(route);
+        send_queued(route, ended_at);
     };
 
     // As in Nagle's algorithm, a call waits for a batch only while others are in flight.
