@@ -350,7 +350,7 @@ PEERKIT_DECL void broadcast_tallies::on_recovery(const_context node, slot at) {
 }
 
 PEERKIT_DECL void broadcast_tallies::write(const_context node, slot to, wire::packet_writer& packet) const noexcept {
-    if (last_ == 0 || to == no_slot) return;
+    if (to == no_slot) return;
     std::uint64_t const member_base = to < receivers_.size() ? receivers_[to].base : 0;
     for (session_range const& sent : sessions_) {
         if (sent.last <= member_base && sent.last != last_) continue;
