@@ -73,6 +73,7 @@ void write_again(message const& m, wire::packet_writer& out) {
         if (auto const read = wire::detail::tally::parse(m.record)) return read->write(out);
         [[fallthrough]];
     case message_type::broadcast:
+    case message_type::batch:
     case message_type::user_message:
     case message_type::request:
     case message_type::response:

@@ -1,9 +1,11 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the bodies that carry user data: what is accepted is written again as the same bytes.
+#include <peerkit/wire/detail/broadcast_batch.hpp>
 #include <peerkit/wire/detail/user_message.hpp>
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 namespace {
@@ -13,6 +15,20 @@ using wire::message_type;
 
 void require(bool holds) {
     if (!holds) __builtin_trap();
+}
+
+void try_batch(byte_view body) {
+    auto const read = wire::detail::signed_broadcasts::parse_batch(body);
+    if (!read) return;
+    wire::detail::batch_writer writer;
+    writer.begin(read->origin(), read->session(), read->first(), read->sent_at());
+    read->for_each([&](std::uint64_t, std::string_view topic, byte_view payload) {
+        require(wire::detail::batch_writer::can_hold(topic, payload.size()) &&
+                (writer.empty() || writer.has_room(topic, payload.size())));
+        writer.add(topic, payload);
+    });
+    auto const again = writer.finish([&](byte_view) { return read->signature(); });
+    require(again && equal(again->bytes(), body));
 }
 
 /// The first byte chooses the layout, the rest is the body.
@@ -53,6 +69,7 @@ void try_body(unsigned kind, byte_view body) {
             same(body);
         }
         return;
+    case 5: return try_batch(body);
     default:
         if (auto const read = wire::range_list_view::parse(body)) {
             std::vector<wire::broadcast_range> all;
@@ -66,6 +83,6 @@ void try_body(unsigned kind, byte_view body) {
 } // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size) {
-    if (size != 0) try_body(data[0] % 5U, {reinterpret_cast<std::byte const*>(data + 1), size - 1});
+    if (size != 0) try_body(data[0] % 6U, {reinterpret_cast<std::byte const*>(data + 1), size - 1});
     return 0;
 }

@@ -32,7 +32,7 @@ struct restarted_node : stage {
     [[nodiscard]] static broadcast_timestamp stamp(puppet const& signer, bytes const& broadcast, std::uint64_t time) {
         broadcast_timestamp signed_time{.time = time};
         crypto::signing_room room;
-        auto const covered = signed_time.signed_part(broadcast_view::parse(broadcast).value());
+        auto const covered = signed_time.signed_part(broadcast);
         signed_time.signature =
             signer.identity.sign(crypto::detail::bytes_to_sign(broadcast_timestamp::domain, {}, covered, room));
         return signed_time;

@@ -279,3 +279,48 @@ TEST_CASE("a cluster is upgraded node by node, and goes back, without losing a m
     }
     CHECK_MESSAGE(c.world.violation_count() == 0, c.world.report());
 }
+
+TEST_CASE("a node of the first release receives the batches that were sent before their origin knew of it") {
+    cluster c{std::vector(5, present)};
+    REQUIRE(c.works());
+    std::size_t sent = 0;
+    auto const send_for = [&](duration time) {
+        for (duration const end = c.world.elapsed() + time; c.world.elapsed() < end; c.world.run_for(250ms)) {
+            c.world.call(1, [&](any_node& n, time_point now, gossip::outbox& out) {
+                for (int i = 0; i < 20; ++i) REQUIRE(n.broadcast("due " + std::to_string(++sent), now, out));
+            });
+        }
+    };
+    node_index old = 4;
+    SUBCASE("when it joins") {
+        send_for(10s);
+        old = 5;
+        c.runs.push_back(first);
+        c.world.net().set_group(1, 1);
+        c.world.spawn();
+    }
+    SUBCASE("when it is rolled back") {
+        send_for(10s);
+        c.replace(old, first);
+        c.world.net().set_group(1, 1);
+    }
+    SUBCASE("when it returns from a long partition") {
+        c.replace(old, first);
+        REQUIRE(c.works());
+        c.world.net().set_group(old, 1);
+        c.world.run_for(3min);
+    }
+    c.world.run_for(100ms);
+    c.delivered.clear();
+    sent = 0;
+    send_for(3s);
+    c.world.net().heal();
+    send_for(1s);
+    auto const received = [&] {
+        return static_cast<std::size_t>(std::ranges::count(c.delivered, old, [](auto const& d) { return d.first; }));
+    };
+    CHECK(c.world.run_until([&] { return received() == sent; }, 55s, 100ms));
+    c.world.run_for(2min);
+    CHECK(received() == sent);
+    CHECK_MESSAGE(c.world.violation_count() == 0, c.world.report());
+}

@@ -197,7 +197,8 @@ public:
     /// it later, within `tunables::message_keep`. Returns the number of this broadcast, counted from 1.
     /// @par Errors
     /// `not_running`; those of `wire::check_topic`; `message_too_large` over `limits::payload` (60 KiB);
-    /// `too_many_messages` if too many are in flight, or above `tunables::broadcasts_per_second`: retry shortly
+    /// `too_many_messages` if too many are in flight, above `tunables::broadcasts_per_second`, or while the cluster as
+    /// a whole is at its limit: retry shortly
     [[nodiscard]] PEERKIT_DECL result<std::uint64_t> broadcast(std::string_view topic, byte_view payload,
                                                                time_point now);
     /// Sends a message to one member as a single datagram, which may get lost.
@@ -249,13 +250,10 @@ public:
     [[nodiscard]] PEERKIT_DECL sender_access access_of(delivery const& message) const noexcept;
     /// Returns a number that grows whenever a member or a network key loses access.
     [[nodiscard]] std::uint64_t removals() const noexcept { return removals_; }
-    /// Calls `f(session, sequence, time_point sent)` for the broadcasts of this node that it still keeps.
+    /// Calls `f(session, sequence, time_point sent)` for this node's last 1,024 broadcasts, if it still keeps them.
     template <typename F>
     void for_each_own_broadcast(F&& f) const {
-        message_store const& kept = broadcasts_.store();
-        for (std::size_t i = 0; i < kept.size(); ++i) {
-            if (kept[i].origin == key_) f(kept[i].session, kept[i].sequence, kept[i].since);
-        }
+        broadcasts_.for_each_own(f);
     }
     /// Refuses a request of another member, which gets `request_refused`. For a reliable message, pass
     /// `delivery::confirms`.

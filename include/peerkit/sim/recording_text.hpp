@@ -78,6 +78,7 @@ namespace sim {
     case wire::message_type::seen: return "seen";
     case wire::message_type::fragment: return "fragment";
     case wire::message_type::departures: return "departures";
+    case wire::message_type::batch: return "batch";
     }
     return "unknown";
 }

@@ -73,6 +73,7 @@
 #include <peerkit/gossip/members/suspicion.ipp>
 #include <peerkit/gossip/members/table_comparison.ipp>
 #include <peerkit/gossip/messaging/broadcast_recovery.ipp>
+#include <peerkit/gossip/messaging/broadcast_sending.ipp>
 #include <peerkit/gossip/messaging/broadcasts.ipp>
 #include <peerkit/gossip/messaging/message_store.ipp>
 #include <peerkit/gossip/messaging/message_windows.ipp>

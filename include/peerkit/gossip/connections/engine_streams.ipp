@@ -246,7 +246,7 @@ PEERKIT_DECL void engine_core::on_established(stream_state& s) {
             // TCP may be the only working path, so send everything that normally travels over UDP.
             (void)updates_.write_update(*this, self_, packet);
             updates_.piggyback(*this, packet);
-            broadcasts_.write_offer(*this, packet);
+            broadcasts_.write_offer(*this, table_.find(s.partner), packet);
             broadcasts_.tallies().write(*this, table_.find(s.partner), packet);
             detail::digest_sync::write_request(*this, packet);
         });
@@ -339,7 +339,7 @@ PEERKIT_DECL bool engine_core::reply_on_stream(stream_state& s, packet_notes& sa
         for (std::size_t i = 0; i < answer.announce_count; ++i)
             updates_.write_member(*this, answer.announces[i], packet);
         if (!answer.empty()) updates_.piggyback(*this, packet);
-        if (answer.ack_count != 0) broadcasts_.write_offer(*this, packet);
+        if (answer.ack_count != 0) broadcasts_.write_offer(*this, table_.find(s.partner), packet);
         if (said.compared) {
             origin const from{s.where, s.partner, true};
             digest_sync_.write_tcp_response(*this, said, answer, from, s.use != purpose::serve, packet);

@@ -31,6 +31,7 @@
 #include <peerkit/gossip/dissemination/push_pull.ipp>
 #include <peerkit/gossip/dissemination/updates.ipp>
 #include <peerkit/gossip/messaging/broadcast_recovery.ipp>
+#include <peerkit/gossip/messaging/broadcast_sending.ipp>
 #include <peerkit/gossip/messaging/broadcasts.ipp>
 #include <peerkit/gossip/messaging/request_client.ipp>
 #include <peerkit/gossip/messaging/request_drain.ipp>

@@ -191,7 +191,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     }
     member_state const state = late ? member_state::dead : record.left() ? member_state::left : member_state::alive;
     slot const at = table_.insert(record, state, now());
-    broadcasts_.tallies().on_new_session(at);
+    broadcasts_.on_record(*this, at, true);
     peers_.on_record(*this, at);
     peers_.on_state_change();
     if (record.revoked()) {
@@ -243,8 +243,8 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     if (named || record.revoked()) find_successors();
     source_cache_.forget(at);
     peers_.on_record(*this, at);
+    broadcasts_.on_record(*this, at, !same_run);
     if (!same_run) {
-        broadcasts_.tallies().on_new_session(at);
         entries_.on_new_session(*this, at, session);
         transport_.keys().forget(at);
         table_[at].met = 0;

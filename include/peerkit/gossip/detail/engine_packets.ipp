@@ -51,6 +51,10 @@ inline short_id engine_core::on_paired_datagram(wire::envelope const& head, byte
     crypto::replay_verdict const verdict = row.window.accept(head.session, head.counter);
     bool const is_unseen =
         !reordered_frames_.empty() && reordered_frames_.note(head.sender, head.session, head.counter);
+    // A member that forwards a burst sends more datagrams at once than the usual window holds.
+    if (verdict == crypto::replay_verdict::too_old && head.session == row.window.session &&
+        packet->bytes()[0] == static_cast<std::byte>(wire::message_type::batch)) [[unlikely]]
+        reordered_frames_.watch(head.sender, row.window, now());
     if (verdict != crypto::replay_verdict::fresh && !(is_unseen && is_overtaken(verdict, row, head, plain))) {
         auto const counter_before = counter_before_ping(*packet, row, head.session, from);
         if (!counter_before) {
@@ -264,7 +268,8 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         }
         break;
     case observed: own_addresses_.on_observed(*this, m, from, said, answer); break;
-    case wire::message_type::broadcast: broadcasts_.on_broadcast(*this, m.record, from, said, answer); break;
+    case wire::message_type::broadcast:
+    case batch: broadcasts_.on_broadcast(*this, m, from, said, answer); break;
     case timestamp: said.timestamp = m.record; break;
     case user_message: request_server_.on_message(*this, m.record, from, answer); break;
     case arrived: request_server_.on_arrived(*this, m.record, from, stream_id{}); break;

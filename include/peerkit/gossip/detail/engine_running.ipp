@@ -192,6 +192,7 @@ PEERKIT_DECL result<void> engine_core::update(description changed, time_point no
 PEERKIT_DECL void engine_core::leave(time_point now, outbox& out) {
     if (!active()) return;
     enter(now, &out);
+    broadcasts_.sign_batch(*this);
     life_ = life::leaving;
     if (incarnation_ + 1 >= limits::last_incarnation || !announce_self(incarnation_ + 1, true)) {
         // No higher incarnation is left for a leave message, so the others must find out by probing.

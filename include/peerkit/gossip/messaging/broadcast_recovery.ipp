@@ -21,6 +21,7 @@ PEERKIT_DECL void broadcasts::offer_round(context node) {
     time_point const now = node.now();
     tunables const& config = node.tunables();
     store_.expire(now - config.message_keep);
+    bool const has_gaps = last_eviction_ > now - config.message_keep && fetch_gaps(node);
     bool const is_missing_any = fetch_from_origins(node);
     if (store_.empty()) {
         next_offer_ = is_missing_any ? now + config.offer_interval : never;
@@ -31,22 +32,47 @@ PEERKIT_DECL void broadcasts::offer_round(context node) {
     std::size_t offered = store_.size(); // without a target, there is no reason to hurry
     if (slot const to = random_target(node, recent); to != no_slot) {
         node.transport().send(node, to, [&](wire::packet_writer& packet) {
-            offered = write_offer(node, packet);
+            offered = write_offer(node, to, packet);
             node.updates().piggyback(node, packet);
         });
     }
+    if (offer_own_batches(node) || has_gaps) offered = 0; // there is more to do, so hurry
     next_offer_ = now + jitter(node.rng(), offer_delay(node, offered), 20);
 }
 
-PEERKIT_DECL std::size_t broadcasts::write_offer(const_context node, wire::packet_writer& packet) {
+/// A member that cannot read batches may join or return after some were sent. Only their origin can sign those
+/// broadcasts singly, so it offers them directly. Returns whether the offer was full.
+PEERKIT_DECL bool broadcasts::offer_own_batches(context node) {
+    unbatched_members::entry* const to =
+        node.now() < batches_kept_until_ ? unbatched_.next_live(node.table()) : nullptr;
+    if (to == nullptr) return false;
+    time_point const oldest = std::max(to->started, node.now() - node.tunables().message_keep);
+    auto buffer = fetch_job{}.ranges; // one fetch asks for no more
+    std::size_t const count = store_.ranges(buffer, to->offer_cursor, [&](message_store::entry const& entry) {
+        return entry.is_batch && entry.origin == node.self().key() && entry.since >= oldest;
+    });
+    if (count == 0) return false;
+    node.transport().send(node, to->at, [&](wire::packet_writer& packet) {
+        (void)wire::range_list_view::write(packet, wire::message_type::offer, std::span{buffer}.first(count));
+    });
+    return count == buffer.size();
+}
+
+PEERKIT_DECL std::size_t broadcasts::write_offer(const_context node, slot to, wire::packet_writer& packet) {
     if (store_.empty()) return 0;
     std::array<wire::broadcast_range, wire::broadcast_range::most> buffer;
     // Take only what fits, because the cursor advances past every range taken.
     std::span<wire::broadcast_range> ranges = std::span{buffer}.first(ranges_that_fit(packet));
-    ranges = ranges.first(store_.ranges(ranges, offer_cursor_, node.now() - node.tunables().message_keep));
-    if (!ranges.empty()) (void)wire::range_list_view::write(packet, wire::message_type::offer, ranges);
+    time_point const expired = node.now() - node.tunables().message_keep;
+    unbatched_members::entry const* const unbatched = unbatched_.find(to);
     std::size_t offered = 0;
-    for (wire::broadcast_range const& range : ranges) offered += static_cast<std::size_t>(std::popcount(range.bitmap));
+    ranges = ranges.first(store_.ranges(ranges, offer_cursor_, [&](message_store::entry const& entry) {
+        if (entry.since <= expired) return false;
+        ++offered;
+        return !entry.is_batch || unbatched == nullptr ||
+               (entry.origin == node.self().key() && entry.since >= unbatched->started);
+    }));
+    if (!ranges.empty()) (void)wire::range_list_view::write(packet, wire::message_type::offer, ranges);
     return offered;
 }
 
@@ -102,7 +128,7 @@ PEERKIT_DECL void broadcasts::on_offer(context node, byte_view body, origin cons
                 continue;
             }
             // Drop the newest from the batch, because the oldest expire first.
-            while (large_count + static_cast<std::size_t>(std::popcount(range.bitmap)) > max_fetch_batch)
+            while (large_count + static_cast<std::size_t>(std::popcount(range.bitmap)) > large_per_fetch())
                 range.bitmap &= range.bitmap - 1;
             if (range.bitmap == 0) continue;
             large_count += static_cast<std::size_t>(std::popcount(range.bitmap));
@@ -115,8 +141,8 @@ PEERKIT_DECL void broadcasts::on_offer(context node, byte_view body, origin cons
         use_tcp = use_tcp || range.large;
         lacking[ranges++] = range;
     }
-    if (ranges == 0 || !node.try_spend(from, fetch_limit_)) return;
     use_tcp = use_tcp || count > max_fetch_batch;
+    if (ranges == 0 || (use_tcp && is_fetch_blocked(node, at)) || !node.try_spend(from, fetch_limit_)) return;
     if (use_tcp) ranges = std::min(ranges, fetch_job{}.ranges.size());
     std::span<wire::broadcast_range const> const wanted{lacking.data(), ranges};
     if (use_tcp) {
@@ -180,16 +206,32 @@ PEERKIT_DECL bool broadcasts::fetch_from_origins(context node) {
     return !missing_.empty();
 }
 
-/// Fetches over the existing connection or a new one. Returns false if the fetch cannot start yet.
-PEERKIT_DECL bool broadcasts::fetch_over_tcp(context node, slot from, std::span<wire::broadcast_range const> wanted) {
-    short_id const key = node.table()[from].key;
-    // Fetched broadcasts bypass flow control, so on a slow link they would hold up the requests of a shared connection,
-    // and be fetched again meanwhile. Use that connection only if a dial may not get through.
-    if (stream_state* const conn = node.connections().shared_with(key);
-        conn != nullptr && (conn->arranged || node.paths().is_behind_nat(from))) {
-        send_fetch(node, *conn, wanted);
-        return true;
-    }
+/// While stores overflow, a missed broadcast may be evicted before a member offers it. Its origin keeps it longest, so
+/// ask one origin per round for the gaps in its sequence. Returns false after the last origin.
+PEERKIT_DECL bool broadcasts::fetch_gaps(context node) {
+    auto buffer = fetch_job{}.ranges;
+    time_point const overdue = node.now() - node.tunables().offer_interval / 2;
+    std::span const wanted = std::span{buffer}.first(windows_.next_gaps(gap_cursor_, overdue, buffer));
+    if (wanted.empty()) return false;
+    if (slot const at = node.table().find(wanted[0].origin); node.is_live(at)) (void)fetch_over_tcp(node, at, wanted);
+    return true;
+}
+
+/// An offer does not give sizes, so recent ones are used to keep the bytes per fetch about constant.
+PEERKIT_DECL std::size_t broadcasts::large_per_fetch() const noexcept {
+    return std::max(max_fetch_batch, max_fetch_batch * limits::payload / large_size_);
+}
+
+/// Fetched broadcasts bypass flow control, so on a slow link they would hold up the requests of a shared connection,
+/// and be fetched again meanwhile. This returns that connection only if a dial may not get through.
+PEERKIT_DECL stream_state* broadcasts::shared_connection(context node, slot with) {
+    stream_state* const conn = node.connections().shared_with(node.table()[with].key);
+    return conn != nullptr && (conn->arranged || node.paths().is_behind_nat(with)) ? conn : nullptr;
+}
+
+/// Whether a TCP fetch from this member has to wait for those in flight.
+PEERKIT_DECL bool broadcasts::is_fetch_blocked(context node, slot from) {
+    if (shared_connection(node, from) != nullptr) return false;
     fetch_jobs_.erase_if([&](fetch_job const& job) {
         return node.connections().find(job.stream) == nullptr && job.until <= node.now();
     });
@@ -197,10 +239,19 @@ PEERKIT_DECL bool broadcasts::fetch_over_tcp(context node, slot from, std::span<
     auto const is_active = [&](fetch_job const& job) {
         return node.connections().find(job.stream) != nullptr || job.awaits_dial_back;
     };
-    if (fetch_jobs_.find_if([&](fetch_job const& job) { return job.from == key && is_active(job); }) != nullptr)
-        return false;
-    if (static_cast<std::size_t>(std::count_if(fetch_jobs_.begin(), fetch_jobs_.end(), is_active)) >= max_fetch_jobs)
-        return false;
+    short_id const key = node.table()[from].key;
+    return fetch_jobs_.find_if([&](fetch_job const& job) { return job.from == key && is_active(job); }) != nullptr ||
+           static_cast<std::size_t>(std::count_if(fetch_jobs_.begin(), fetch_jobs_.end(), is_active)) >= max_fetch_jobs;
+}
+
+/// Fetches over the existing connection or a new one. Returns false if the fetch cannot start yet.
+PEERKIT_DECL bool broadcasts::fetch_over_tcp(context node, slot from, std::span<wire::broadcast_range const> wanted) {
+    if (stream_state* const conn = shared_connection(node, from)) {
+        send_fetch(node, *conn, wanted);
+        return true;
+    }
+    if (is_fetch_blocked(node, from)) return false;
+    short_id const key = node.table()[from].key;
     fetch_job job{.from = key, .until = node.now() + 2 * node.tunables().probe_period};
     job.awaits_dial_back =
         node.paths().is_behind_nat(from) && node.paths().current_path(node, from) != node.table()[from].endpoint();
@@ -261,28 +312,23 @@ PEERKIT_DECL void broadcasts::on_fetch(context node, byte_view body, origin cons
     if (!wanted) return node.refuse_malformed();
     slot const to = node.sender_slot(from);
     if (to == no_slot) return node.refuse(gossip_error::unknown_subject);
-    if (!node.try_spend(from, fetch_limit_)) return node.refuse(gossip_error::too_many_messages);
+    if (!node.try_spend(from, serve_limit_)) return node.refuse(gossip_error::too_many_messages);
+    find_fetched(*wanted, conn != nullptr);
+    bool const reads_batches = unbatched_.find(to) == nullptr;
     std::size_t next = 0;
-    auto const is_wanted = [&](message_store::entry const& entry) {
-        if (entry.large && conn == nullptr) return false;
-        for (std::size_t i = 0; i < wanted->size(); ++i) {
-            wire::broadcast_range const range = (*wanted)[i];
-            if (range.origin == entry.origin && range.session == entry.session && entry.sequence <= range.highest &&
-                range.highest - entry.sequence < 64 && (range.bitmap >> (range.highest - entry.sequence) & 1U) != 0)
-                return true;
-        }
-        return false;
-    };
     auto const write_wanted = [&](wire::packet_writer& packet) {
-        for (; next < store_.size(); ++next) {
-            if (!is_wanted(store_[next])) continue;
-            if (!write_broadcast(node, to, store_[next], packet)) return;
+        for (; next < fetched_.size(); ++next) {
+            message_store::entry const& entry = store_[fetched_[next].index];
+            bool const is_done = entry.is_batch && !reads_batches
+                                     ? write_singly(node, from, to, fetched_[next], packet)
+                                     : write_broadcast(node, to, entry, store_.bytes_of(entry), packet);
+            if (!is_done) return;
             // Another member now has it, so a large broadcast stays pinned for at most one more offer interval.
-            store_.release(next, node.now() + node.tunables().offer_interval);
+            store_.release(fetched_[next].index, node.now() + node.tunables().offer_interval);
         }
     };
     if (conn != nullptr) {
-        for (unsigned frames = 0; frames < max_fetch_frames && next < store_.size(); ++frames)
+        for (unsigned frames = 0; frames < max_fetch_frames && next < fetched_.size(); ++frames)
             node.transport().send_frame(node, *conn, write_wanted);
         return;
     }
@@ -297,8 +343,51 @@ PEERKIT_DECL void broadcasts::on_fetch(context node, byte_view body, origin cons
             write_wanted(packet);
         });
     }
-    for (std::size_t packets = 0; packets < max_fetch_batch && next < store_.size(); ++packets)
+    for (std::size_t packets = 0; packets < max_fetch_batch && next < fetched_.size(); ++packets)
         node.transport().send(node, address, to, limits::packet, write_wanted);
+}
+
+/// Fills `fetched_` with the stored entries that a fetch asks for, oldest first.
+PEERKIT_DECL void broadcasts::find_fetched(wire::range_list_view const& wanted, bool includes_large) {
+    fetched_.clear();
+    for (std::size_t i = 0; i < wanted.size(); ++i) {
+        wire::broadcast_range const range = wanted[i];
+        store_.for_each_in(range, [&](std::size_t index, std::uint64_t bits) {
+            if (store_[index].large && !includes_large) return;
+            auto const is_before = [&](fetched_entry const& other) { return other.index < index; };
+            auto const at = static_cast<std::size_t>(std::partition_point(fetched_.begin(), fetched_.end(), is_before) -
+                                                     fetched_.begin());
+            if (at == fetched_.size() || fetched_[at].index != index) fetched_.insert(at, {index, 0});
+            std::uint64_t const last = store_[index].last();
+            fetched_[at].bits |=
+                last <= range.highest ? bits >> (range.highest - last) : bits << (last - range.highest);
+        });
+    }
+}
+
+/// Signs the fetched broadcasts of one of this node's batches singly, for a member that cannot read batches. Returns
+/// false if the rest needs another packet.
+PEERKIT_DECL bool broadcasts::write_singly(context node, origin const& from, slot to, fetched_entry& fetched,
+                                           wire::packet_writer& packet) {
+    message_store::entry single = store_[fetched.index];
+    auto const batch = signed_broadcasts::parse_batch(store_.bytes_of(single));
+    if (single.origin != node.self().key() || !batch) return true;
+    single.is_batch = false;
+    bool is_full = false;
+    batch->for_each([&](std::uint64_t sequence, std::string_view topic, byte_view payload) {
+        std::uint64_t const bit = std::uint64_t{1} << (single.last() - sequence);
+        if (is_full || (fetched.bits & bit) == 0) return;
+        if (!node.try_spend(from, resign_limit_)) {
+            fetched.bits = 0; // the member will ask again
+            return node.refuse(gossip_error::too_many_messages);
+        }
+        if (auto const broadcast = sign_single(node, single.session, sequence, topic, payload)) {
+            single.stamp = sign_timestamp(node, *broadcast, batch->sent_at());
+            is_full = !write_broadcast(node, to, single, broadcast->bytes(), packet);
+        }
+        if (!is_full) fetched.bits &= ~bit;
+    });
+    return !is_full;
 }
 
 // ---- Loss detection -------------------------------------------------------------------------------------------------

@@ -8,6 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/members/plain_vector.hpp>
+#include <peerkit/wire/detail/broadcast_batch.hpp>
 #include <peerkit/wire/detail/broadcast_timestamp.hpp>
 #include <peerkit/wire/detail/user_message.hpp>
 
@@ -21,6 +22,7 @@
 #include <optional>
 #include <span>
 #include <utility>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -35,32 +37,41 @@ namespace gossip {
 /// eighth less of both for what is large. When they have used that up, the member with the most under way yields to
 /// those with less, so that no few members keep all others from being received. What is dropped then is at other
 /// members, too.
+///
+/// An entry is what one signature covers: a batch or a single broadcast. Two indexes keep its cost independent
+/// of how many are retained: one is sorted by origin and sequence, and one lists the entries that are still in flight.
 class message_store {
 public:
     /// More than this many are not kept, however small.
-    static constexpr std::size_t max_entries = 1024;
+    static constexpr std::size_t max_entries = 4096;
 
     struct entry {
         short_id origin{};
         std::uint64_t session = 0;
-        std::uint64_t sequence = 0;
-        time_point since{};    ///< said, as far as is known
-        time_point received{}; ///< here
-        time_point held{};     ///< makes no room before
+        std::uint64_t sequence = 0; ///< of its first broadcast
+        time_point since{};         ///< said, as far as is known
+        time_point received{};      ///< here
+        time_point held{};          ///< makes no room before
         std::uint32_t offset = 0;
         std::uint32_t size = 0;
+        std::uint8_t count = 1; ///< of broadcasts
+        bool is_batch = false;
         bool large = false;
         bool known = false;    ///< somebody else has it
         bool spread = false;   ///< it has reached the limit once, which grows with the cluster
         std::uint8_t told = 0; ///< times it was written into a packet for somebody new
         std::optional<wire::detail::broadcast_timestamp> stamp{}; ///< forwarded as received, possibly unverified
+
+        [[nodiscard]] std::uint64_t last() const noexcept { return sequence + count - 1; }
+        /// Its broadcasts as bits of a `broadcast_range` that ends at `highest`.
+        [[nodiscard]] PEERKIT_DECL std::uint64_t bits_below(std::uint64_t highest) const noexcept;
     };
 
     PEERKIT_DECL message_store(std::size_t max_bytes, short_id self) noexcept;
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size() - first_; }
     [[nodiscard]] bool empty() const noexcept { return size() == 0; }
-    /// Bytes of memory held.
+    /// Bytes of memory held, without the indexes.
     [[nodiscard]] std::size_t memory() const noexcept { return capacity_ + entries_.capacity() * sizeof(entry); }
     /// In the order they came in.
     [[nodiscard]] entry const& operator[](std::size_t i) const noexcept { return entries_[first_ + i]; }
@@ -76,11 +87,31 @@ public:
                                                               std::uint64_t none) const noexcept;
     /// Keeps a broadcast that was said at `since`, and makes no room of it before `held`; not checked for being there
     /// already. False if it is not admitted.
-    PEERKIT_DECL bool push(wire::broadcast_view const& what, time_point since, time_point held, time_point now,
-                           unsigned limit, std::optional<wire::detail::broadcast_timestamp> const& stamp = {});
-    /// Null if it is not held (any more).
+    PEERKIT_DECL bool push(wire::detail::signed_broadcasts const& what, time_point since, time_point held,
+                           time_point now, unsigned limit,
+                           std::optional<wire::detail::broadcast_timestamp> const& stamp = {});
+    /// The entry that begins with `sequence`, or null if it is not held (any more).
     [[nodiscard]] PEERKIT_DECL entry const* find(short_id origin, std::uint64_t session,
                                                  std::uint64_t sequence) const noexcept;
+    /// Calls `f(i, bits)` for each entry that holds some of `wanted`, with its index and its part of the bitmap.
+    template <typename F>
+    void for_each_in(wire::broadcast_range const& wanted, F const& f) const {
+        std::uint64_t const lowest_wanted = wanted.highest - std::min<std::uint64_t>(wanted.highest, 63);
+        block const end{wanted.origin, wanted.session, wanted.highest / alignment, true};
+        std::size_t i = place({wanted.origin, wanted.session, lowest_wanted / alignment, false}, 0);
+        for (; i < by_id_.size() && block_of(entries_[by_id_[i]]) <= end; ++i) {
+            std::uint64_t const bits = entries_[by_id_[i]].bits_below(wanted.highest) & wanted.bitmap;
+            if (bits != 0) f(by_id_[i] - first_, bits);
+        }
+    }
+    /// Calls `f(entry const&)` for this node's own entries, earlier sessions first.
+    template <typename F>
+    void for_each_own(F const& f) const {
+        for (std::size_t i = place({self_, 0, 0, false}, 0); i < by_id_.size(); ++i) {
+            if (entries_[by_id_[i]].origin != self_) return;
+            f(entries_[by_id_[i]]);
+        }
+    }
     /// Somebody else was heard telling it: one time less to tell it. Its age is not signed, so the smallest counts.
     PEERKIT_DECL void count(short_id origin, std::uint64_t session, std::uint64_t sequence, time_point since) noexcept;
     /// Somebody took the `i`th: it is held until then at most.
@@ -96,9 +127,11 @@ public:
     std::size_t fill(unsigned limit, Write&& write) {
         std::array<std::size_t, most_per_packet> taken{};
         std::size_t count = 0, misses = 0;
+        if (limit > in_flight_limit_) list_in_flight(limit);
         unsigned level = lowest(limit, 0);
         while (level < limit && count < taken.size() && misses < patience) {
-            for (std::size_t i = first_; i < entries_.size() && count < taken.size() && misses < patience; ++i) {
+            for (position const i : in_flight_) {
+                if (count == taken.size() || misses == patience) break;
                 if (entries_[i].told != level) continue;
                 if (write(std::as_const(entries_[i])))
                     taken[count++] = i;
@@ -121,18 +154,39 @@ public:
     /// Something was never told.
     [[nodiscard]] bool untold() const noexcept { return pending(1); }
 
-    /// What is held and newer than `before`, as ranges for an offer: as many as `to` has room for, those that come
-    /// behind `last` in the order of origins and around its end. Gives how many there are, and in `last` the last one.
-    [[nodiscard]] PEERKIT_DECL std::size_t ranges(std::span<wire::broadcast_range> to, wire::broadcast_range& last,
-                                                  time_point before) const noexcept;
+    /// The entries that `include(entry const&)` accepts, as ranges for an offer: as many as `to` has room for, those
+    /// that come behind `last` in the order of origins and around its end. Gives how many there are, and in `last` the
+    /// last one.
+    template <typename Include>
+    [[nodiscard]] std::size_t ranges(std::span<wire::broadcast_range> to, wire::broadcast_range& last,
+                                     Include const& include) const {
+        std::size_t const start = place(block_of(last), ~std::uint64_t{0});
+        std::size_t count = 0;
+        for (std::size_t step = 0; step < by_id_.size(); ++step) {
+            entry const& e = entries_[by_id_[(start + step) % by_id_.size()]];
+            bool const begins_range = count == 0 || block_of(to[count - 1]) != block_of(e);
+            if (begins_range && count == to.size()) break;
+            if (!include(e)) continue;
+            if (begins_range) to[count++] = {e.origin, e.session, e.last(), 0, e.large};
+            wire::broadcast_range& range = to[count - 1];
+            std::uint64_t const highest = std::max(range.highest, e.last());
+            range.bitmap = range.bitmap << (highest - range.highest) | e.bits_below(highest);
+            range.highest = highest;
+        }
+        if (count != 0) last = to[count - 1];
+        return count;
+    }
 
     /// Forgets all broadcasts of a member.
     PEERKIT_DECL void forget(short_id origin) noexcept;
 
-    /// 0, or: 63 an entry lies outside the memory, 64 two overlap or are out of order, 65 over a cap.
+    /// 0, or: 63 an entry lies outside the memory, 64 two overlap, or the order or an index is wrong, 65 over a cap.
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
 private:
+    using position = std::uint16_t; ///< in `entries_`
+
+    static constexpr std::uint64_t alignment = wire::detail::batch_layout::alignment;
     static constexpr std::size_t most_per_packet = 24;
     static constexpr std::size_t patience = 4;
     static constexpr std::uint8_t max_told = 200;
@@ -169,7 +223,16 @@ private:
         friend constexpr auto operator<=>(block const&, block const&) noexcept = default;
     };
     [[nodiscard]] PEERKIT_DECL static block block_of(wire::broadcast_range const& r) noexcept;
-    [[nodiscard]] PEERKIT_DECL std::span<entry const> held() const noexcept;
+    [[nodiscard]] PEERKIT_DECL static block block_of(entry const& e) noexcept;
+    /// The index in `by_id_` of the first entry that is not before this block and sequence.
+    [[nodiscard]] PEERKIT_DECL std::size_t place(block const& of, std::uint64_t sequence) const noexcept;
+    /// Includes every entry that is held back from eviction or was told less than `limit` times.
+    [[nodiscard]] PEERKIT_DECL std::span<position const> candidates(unsigned limit) const noexcept;
+    /// Rebuilds `in_flight_` for a higher limit.
+    PEERKIT_DECL void list_in_flight(unsigned limit);
+    /// Removes the expired entries and those for which `should_erase(entry const&)` is true, oldest first.
+    template <typename Predicate>
+    void erase_if(Predicate const& should_erase) noexcept;
     [[nodiscard]] PEERKIT_DECL static bool spreading(entry const& e, time_point now, unsigned limit) noexcept;
     /// What is being spread of the member that has the most; this node does not count.
     [[nodiscard]] PEERKIT_DECL share largest(time_point now, unsigned limit) const noexcept;
@@ -191,6 +254,9 @@ private:
     std::uint32_t used_ = 0;                          ///< bytes up to the end of the last entry
     membership::detail::plain_vector<entry> entries_; ///< in the order they came in, which is that of their bytes
     std::size_t first_ = 0;                           ///< those before are forgotten
+    std::vector<position> by_id_;                     ///< all that are not forgotten, by block and sequence
+    std::vector<position> in_flight_;                 ///< ascending; `candidates` for limits up to `in_flight_limit_`
+    unsigned in_flight_limit_ = 0;
     std::uint64_t dropped_ = 0;
 };
 

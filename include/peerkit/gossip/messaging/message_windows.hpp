@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <span>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -45,6 +46,10 @@ public:
 
     /// When the oldest gap was noticed; `never` if there is none.
     [[nodiscard]] time_point oldest_gap() const noexcept { return gaps_.empty() ? never : gaps_[0].noticed; }
+    /// Writes the missing broadcasts above `after` that are meant for this run and were noticed at `before` or earlier,
+    /// as far as they fit. Returns the number of ranges.
+    [[nodiscard]] PEERKIT_DECL std::size_t list_gaps(short_id origin, std::uint64_t after, time_point before,
+                                                     std::span<wire::broadcast_range> to) const noexcept;
     /// Gives up the gaps that were noticed at `before` or earlier.
     PEERKIT_DECL void give_up(time_point before) noexcept;
     /// Returns how many broadcasts were lost since the last call.
@@ -108,9 +113,10 @@ public:
         return window != nullptr ? window->highest() : 0;
     }
     /// Whether `take` would succeed.
-    [[nodiscard]] PEERKIT_DECL bool ready(short_id origin, time_point now) const noexcept;
-    /// Takes one broadcast from the origin's budget. False if that is used up, or there is no room for the origin.
-    [[nodiscard]] PEERKIT_DECL bool take(short_id origin, time_point now);
+    [[nodiscard]] PEERKIT_DECL bool ready(short_id origin, time_point now, std::uint32_t count = 1) const noexcept;
+    /// Takes `count` broadcasts from the origin's budget, or all of it if it cannot hold so many. False if that is
+    /// used up, or there is no room for the origin.
+    [[nodiscard]] PEERKIT_DECL bool take(short_id origin, time_point now, std::uint32_t count = 1);
     /// See `message_window::mark`. Only for origins that `take` has admitted.
     PEERKIT_DECL void mark(short_id origin, std::uint64_t session, std::uint64_t sequence, time_point now,
                            bool delivered = true);
@@ -119,6 +125,11 @@ public:
                             time_point now);
     /// What of an offer is fresh, as a bitmap of the same shape; 0 if nothing.
     [[nodiscard]] PEERKIT_DECL std::uint64_t missing(wire::broadcast_range const& offered) const noexcept;
+
+    /// `message_window::list_gaps` for the first session that has any behind `last`, which is then the last range
+    /// written. If there is none, it returns 0 and resets `last`, so that the next call starts over.
+    [[nodiscard]] PEERKIT_DECL std::size_t next_gaps(wire::broadcast_range& last, time_point before,
+                                                     std::span<wire::broadcast_range> to) const noexcept;
 
     /// No gap was noticed earlier, and no loss that is still to be reported; `never` if there is neither.
     [[nodiscard]] time_point oldest_gap() const noexcept { return oldest_gap_; }

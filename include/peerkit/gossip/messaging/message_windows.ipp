@@ -42,6 +42,23 @@ PEERKIT_DECL void message_window::count_from(std::uint64_t first) noexcept {
     for (gap const& open : gaps_) lost_ -= open.size_from(first) - open.size_from(end);
 }
 
+PEERKIT_DECL std::size_t message_window::list_gaps(short_id origin, std::uint64_t after, time_point before,
+                                                   std::span<wire::broadcast_range> to) const noexcept {
+    std::uint64_t const lowest = std::max(after + 1, first_counted_);
+    std::size_t count = 0;
+    for (std::size_t i = place(lowest); i < gaps_.size() && gaps_[i].noticed <= before; ++i) {
+        for (std::uint64_t sequence = std::max(gaps_[i].first, lowest); sequence <= gaps_[i].last; ++sequence) {
+            if (count == 0 || to[count - 1].highest / 64 != sequence / 64) {
+                if (count == to.size()) return count;
+                to[count++] = {origin, session_, sequence, 0, true};
+            }
+            wire::broadcast_range& range = to[count - 1];
+            range.bitmap = range.bitmap << (sequence - std::exchange(range.highest, sequence)) | 1U;
+        }
+    }
+    return count;
+}
+
 PEERKIT_DECL void message_window::give_up(time_point before) noexcept {
     auto const stays = std::find_if(gaps_.begin(), gaps_.end(), [&](gap const& g) { return g.noticed > before; });
     give_up_oldest(static_cast<std::size_t>(stays - gaps_.begin()));
@@ -126,18 +143,18 @@ PEERKIT_DECL message_windows::entry* message_windows::find(short_id origin) noex
     return const_cast<entry*>(static_cast<message_windows const&>(*this).find(origin));
 }
 
-PEERKIT_DECL bool message_windows::ready(short_id origin, time_point now) const noexcept {
+PEERKIT_DECL bool message_windows::ready(short_id origin, time_point now, std::uint32_t count) const noexcept {
     if (entry const* const e = find(origin); e != nullptr) {
         token_bucket trial = e->budget;
-        return trial.take(now);
+        return trial.take(now, std::min(count, burst_));
     }
     return entries_.size() < capacity_ ||
            std::any_of(entries_.begin(), entries_.end(), [&](entry const& e) { return now - e.used >= keep_; });
 }
 
-PEERKIT_DECL bool message_windows::take(short_id origin, time_point now) {
+PEERKIT_DECL bool message_windows::take(short_id origin, time_point now, std::uint32_t count) {
     entry* const e = make(origin, now);
-    if (e == nullptr || !e->budget.take(now)) return false;
+    if (e == nullptr || !e->budget.take(now, std::min(count, burst_))) return false;
     e->used = now;
     return true;
 }
@@ -146,12 +163,29 @@ PEERKIT_DECL std::uint64_t message_windows::missing(wire::broadcast_range const&
     message_window const* const window = find(offered.origin, offered.session);
     if (window == nullptr) return stale(offered.origin, offered.session) ? 0 : offered.bitmap;
     std::uint64_t lacking = 0;
-    for (std::uint64_t i = 0; i < 64; ++i) {
+    for (std::uint64_t i = 0; i < 64 && offered.bitmap >> i != 0; ++i) {
         std::uint64_t const bit = std::uint64_t{1} << i;
         if ((offered.bitmap & bit) == 0) continue;
         if (window->fresh(offered.highest - i)) lacking |= bit;
     }
     return lacking;
+}
+
+PEERKIT_DECL std::size_t message_windows::next_gaps(wire::broadcast_range& last, time_point before,
+                                                    std::span<wire::broadcast_range> to) const noexcept {
+    for (std::size_t i = place(last.origin); i < entries_.size() && oldest_gap_ <= before; ++i) {
+        entry const& e = entries_[i];
+        for (message_window const& window : e.windows) {
+            if (e.origin == last.origin && window.session() < last.session) continue;
+            bool const continues = e.origin == last.origin && window.session() == last.session;
+            if (std::size_t const count = window.list_gaps(e.origin, continues ? last.highest : 0, before, to)) {
+                last = to[count - 1];
+                return count;
+            }
+        }
+    }
+    last = {};
+    return 0;
 }
 
 PEERKIT_DECL int message_windows::check_invariants() const noexcept {

@@ -80,10 +80,11 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, s
                                                            byte_span buffer) const {
     byte_view const session = node.self().run_block();
     constexpr auto timestamps = wire::detail::broadcast_timestamp::block;
+    constexpr auto batches = wire::detail::batch_layout::block;
     health_block const health = node.self().diagnosis();
     auto const health_bytes = health.encode();
     std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes + sizeof timestamps +
-                              sizeof health_bytes>
+                              sizeof health_bytes + sizeof batches>
         blocks{};
     copy_bytes(session, blocks);
     auto const& hidden = node.own_relays().announced();
@@ -91,13 +92,15 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, s
     copy_bytes(timestamps, byte_span{blocks}.subspan(size));
     copy_bytes(health_bytes, byte_span{blocks}.subspan(size + timestamps.size()));
     std::size_t const optional_size = timestamps.size() + (health == health_block{} ? 0 : health_bytes.size());
+    copy_bytes(batches, byte_span{blocks}.subspan(size + optional_size));
     auto const signed_record = [&](description const& self) {
         auto const sign_with = [&](byte_view included) {
             return crypto::sign_record(node.policies(), node.self().network(), self, incarnation, left, buffer,
                                        included);
         };
         // A description near the size limit leaves too little space, so drop blocks from the end.
-        for (std::size_t const included : {size + optional_size, size + timestamps.size(), size}) {
+        for (std::size_t const included :
+             {size + optional_size + batches.size(), size + optional_size, size + timestamps.size(), size}) {
             if (auto attempt = sign_with(byte_view{blocks}.first(included))) return attempt;
         }
         return sign_with(session);

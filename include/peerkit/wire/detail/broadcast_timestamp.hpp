@@ -45,10 +45,10 @@ struct broadcast_timestamp {
         store_big(body.data(), time);
         copy_bytes(signature, body.subspan(sizeof time));
     }
-    /// Returns what the signature covers: the broadcast's origin, session and sequence, and the time.
-    [[nodiscard]] auto signed_part(broadcast_view const& broadcast) const noexcept {
+    /// Returns what the signature covers: the origin, session and sequence of a signed broadcast, and the time.
+    [[nodiscard]] auto signed_part(byte_view broadcast) const noexcept {
         std::array<std::byte, broadcast_view::head + sizeof time> bytes{};
-        copy_bytes(broadcast.bytes().first(broadcast_view::head), bytes);
+        copy_bytes(broadcast.first(broadcast_view::head), bytes);
         store_big(bytes.data() + broadcast_view::head, time);
         return bytes;
     }

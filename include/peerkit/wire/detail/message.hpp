@@ -69,6 +69,7 @@ enum class message_type : std::uint8_t {
     seen = 137,          ///< session, frame counter and broadcast number: the highest that came from the receiver
     fragment = 138,      ///< lane, then part of a request or response; only on a stream
     departures = 139,    ///< members that died or left; see wire/detail/departures.hpp
+    batch = 140,         ///< broadcasts that share a signature; see wire/detail/broadcast_batch.hpp
 };
 
 /// Flags of an `exchange_begin` message.
@@ -128,7 +129,7 @@ inline constexpr std::size_t message_head = 3;
 
 namespace detail {
 
-inline constexpr message_type last_message_type = message_type::departures;
+inline constexpr message_type last_message_type = message_type::batch;
 inline constexpr std::size_t accusation_head = 17;   // subject, incarnation, count
 inline constexpr std::size_t answer_proof_size = 28; // nonce, key id, tag
 
@@ -197,6 +198,7 @@ inline constexpr auto all_limits = [] {
         {seen, 24},
         {fragment, 2},
         {departures, 6},
+        {batch, 12 + 32 + 4 + 64, 1067},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;

@@ -7,6 +7,8 @@
 #include <peerkit/core/rng.hpp>
 #include <support/allocations.hpp>
 
+#include <algorithm>
+#include <array>
 #include <deque>
 #include <set>
 #include <vector>
@@ -26,15 +28,18 @@ bytes made(std::uint64_t origin, std::uint64_t sequence, std::size_t payload) {
     return out;
 }
 constexpr short_id self{1000};
+constexpr auto everything = [](message_store::entry const&) { return true; };
+
+wire::detail::signed_broadcasts view_of(byte_view single) {
+    return wire::detail::signed_broadcasts{*wire::broadcast_view::parse(single)};
+}
 
 /// Nothing of what is there is still being spread.
 bool push(message_store& store, byte_view what, time_point now = {}) {
-    return store.push(*wire::broadcast_view::parse(what), now, {}, now, 0);
+    return store.push(view_of(what), now, {}, now, 0);
 }
 /// Everything is that was told less than once.
-bool push_untold(message_store& store, byte_view what) {
-    return store.push(*wire::broadcast_view::parse(what), {}, {}, {}, 1);
-}
+bool push_untold(message_store& store, byte_view what) { return store.push(view_of(what), {}, {}, {}, 1); }
 std::vector<std::uint64_t> told(message_store& store, unsigned limit, std::size_t room) {
     std::vector<std::uint64_t> sequences;
     store.fill(limit, [&](message_store::entry const& e) {
@@ -150,7 +155,7 @@ TEST_CASE("what is held makes no room until its time, or until it was taken and 
     message_store store{80'000, self};
     auto const later = time_point{} + seconds{10};
     auto const push_held = [&](std::uint64_t sequence, time_point now) {
-        return store.push(*wire::broadcast_view::parse(made(1, sequence, 29'000)), now, now + seconds{10}, now, 0);
+        return store.push(view_of(made(1, sequence, 29'000)), now, now + seconds{10}, now, 0);
     };
     REQUIRE(push_held(1, {}));
     CHECK_FALSE(push_held(2, later - seconds{1}));
@@ -243,10 +248,9 @@ TEST_CASE("an offer names everything held, over several calls if need be") {
         for (std::uint64_t const sequence : {4U, 1U, 2U, 200U}) REQUIRE(push(store, made(origin, sequence, 10)));
     }
     REQUIRE(push(store, made(2, 3, 2000)));
-    time_point const before = time_point{} - seconds{1};
     std::vector<wire::broadcast_range> shown(32);
     wire::broadcast_range last{};
-    REQUIRE(store.ranges(shown, last, before) == 11);
+    REQUIRE(store.ranges(shown, last, everything) == 11);
     shown.resize(11);
     CHECK(shown[0] == wire::broadcast_range{short_id{1}, 1, 4, 0b1101, false});
     CHECK(shown[1] == wire::broadcast_range{short_id{1}, 1, 200, 1, false});
@@ -254,13 +258,13 @@ TEST_CASE("an offer names everything held, over several calls if need be") {
     CHECK(last == shown[10]);
     std::vector<wire::broadcast_range> part(4), all;
     for (int call = 0; call < 3; ++call) {
-        REQUIRE(store.ranges(part, last, before) == 4);
+        REQUIRE(store.ranges(part, last, everything) == 4);
         all.insert(all.end(), part.begin(), part.end());
     }
     CHECK(all.back() == shown[0]); // and begins again
     all.pop_back();
     CHECK(all == shown);
-    CHECK(store.ranges(part, last, time_point{}) == 0); // all of them are that old
+    CHECK(store.ranges(part, last, [](auto const&) { return false; }) == 0);
 }
 
 TEST_CASE("however many have said something, all of it is offered in turn") {
@@ -273,8 +277,49 @@ TEST_CASE("however many have said something, all of it is offered in turn") {
     std::vector<wire::broadcast_range> part(32);
     wire::broadcast_range last{};
     for (int call = 0; call < 32; ++call) {
-        REQUIRE(store.ranges(part, last, time_point{} - seconds{1}) == 32);
+        REQUIRE(store.ranges(part, last, everything) == 32);
         for (wire::broadcast_range const& range : part) unnamed.erase(range.origin);
     }
     CHECK(unnamed.empty());
+}
+
+TEST_CASE("the indexes agree with a scan after any mix of batches, evictions, expiry and removals") {
+    seeded_rng rng{11};
+    message_store store{60'000, self};
+    std::array<std::uint64_t, 4> last_sent{};
+    auto const draw = [&](std::uint64_t bound) { return uniform(rng, bound); };
+    for (int step = 0; step < 20'000; ++step) {
+        time_point const now = time_point{} + seconds{step};
+        auto const limit = static_cast<unsigned>(step / 500 % 4);
+        std::uint64_t const sender = draw(last_sent.size());
+        short_id const origin{1000 + sender};
+        wire::detail::batch_writer writer;
+        writer.begin(origin, 1, last_sent[sender] + 1, 0);
+        do writer.add("t", bytes(20));
+        while (draw(8) != 0 && writer.has_room("t", 20));
+        last_sent[sender] += writer.count();
+        (void)store.push(*writer.finish([](byte_view) { return bytes(64); }), now, {}, now, limit);
+        if (draw(4) == 0) (void)told(store, limit, 1100);
+        if (draw(100) == 0) store.expire(now - seconds{draw(400)});
+        if (draw(1000) == 0) store.forget(origin);
+        REQUIRE(store.check_invariants() == 0);
+
+        wire::broadcast_range const wanted{
+            origin, 1, last_sent[sender] + 10 - draw(std::min<std::uint64_t>(last_sent[sender], 200)), rng()};
+        std::uint64_t scanned = 0, found = 0;
+        bool is_pending = false;
+        for (std::size_t i = 0; i < store.size(); ++i) {
+            message_store::entry const& e = store[i];
+            is_pending = is_pending || e.told < limit;
+            for (std::uint64_t sequence = e.sequence; e.origin == origin && sequence <= e.last(); ++sequence) {
+                if (wanted.highest - sequence < 64) scanned |= std::uint64_t{1} << (wanted.highest - sequence);
+            }
+        }
+        store.for_each_in(wanted, [&](std::size_t i, std::uint64_t bits) {
+            found |= bits;
+            REQUIRE(store.find(origin, 1, store[i].sequence) == &store[i]);
+        });
+        REQUIRE(found == (scanned & wanted.bitmap));
+        REQUIRE(store.pending(limit) == is_pending);
+    }
 }

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <array>
 #include <peerkit/core/rng.hpp>
 
 #include <set>
@@ -183,4 +184,26 @@ TEST_CASE("at the cap only an origin that has been silent for long makes room") 
     CHECK(all.fresh(short_id{1}, 1, 1));
     CHECK_FALSE(all.fresh(short_id{2}, 1, 1));
     CHECK(all.check_invariants() == 0);
+}
+
+TEST_CASE("overdue gaps are listed in turn, without those from before the first delivery") {
+    using wire::broadcast_range;
+    time_point const early{}, late = early + std::chrono::seconds{5};
+    gossip::message_windows windows{8, std::chrono::minutes{2}, 100, 100};
+    for (short_id const origin : {short_id{1}, short_id{2}}) {
+        REQUIRE(windows.take(origin, early));
+        for (std::uint64_t const sequence : {60U, 62U, 66U}) windows.mark(origin, 1, sequence, early);
+        windows.mark(origin, 1, 70, late);
+    }
+    std::array<broadcast_range, 1> listed{};
+    broadcast_range cursor{};
+    for (int round = 0; round < 2; ++round) {
+        for (short_id const origin : {short_id{1}, short_id{2}}) {
+            REQUIRE(windows.next_gaps(cursor, early, listed) == 1);
+            CHECK(listed[0] == broadcast_range{origin, 1, 63, 0b101, true});
+            REQUIRE(windows.next_gaps(cursor, early, listed) == 1);
+            CHECK(listed[0] == broadcast_range{origin, 1, 65, 0b11, true});
+        }
+        CHECK(windows.next_gaps(cursor, early, listed) == 0);
+    }
 }

@@ -449,7 +449,7 @@ TEST_CASE("reserved message types are refused, unknown types from 128 on are pas
                            type == 48 || type == 49;
         if (!known) check_refused(joined({one(3, 8), one(type, 5)}), wire_error::unknown_message, 11);
     }
-    for (int type = 140; type < 256; ++type) {
+    for (int type = 141; type < 256; ++type) {
         bytes const plain = joined({one(type, 0), one(3, 8), one(type, 300)});
         auto const packet = packet_view::parse(plain);
         REQUIRE(packet);
@@ -488,7 +488,7 @@ bool is_known_part(byte_view written, byte_view packet) {
     for (byte_reader theirs{packet}; theirs.remaining() != 0;) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
-        if (type > 139) continue;
+        if (type > 140) continue;
         if (ours.u8() != type) return false;
         byte_view const known = ours.bytes(ours.u16());
         bytes begins(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(std::min(known.size(), whole.size())));
@@ -576,6 +576,7 @@ TEST_CASE("an accepted packet written again is what is known of it, byte for byt
             case message_type::tunnelled:
             case message_type::seen:
             case message_type::departures:
+            case message_type::batch:
             case message_type::fragment:
             case message_type::timestamp:
             case message_type::arrived: {
