@@ -86,8 +86,8 @@ TEST_CASE("a member gets every broadcast after it, or the sender, was cut off fo
 
 TEST_CASE("a member that was cut off for too long learns how many broadcasts it has lost") {
     busy_cluster c{3};
-    c.broadcasts(100, 70s);
-    c.after(1s, [&] { peerkit::sim::isolate_for(c, 1, 30s); });
+    c.broadcasts(100, 105s);
+    c.after(1s, [&] { peerkit::sim::isolate_for(c, 1, 65s); });
     c.finish();
     CHECK(c.received_at(1).reported_lost > 2'000);
     CHECK(c.broadcasts_at(1) + c.received_at(1).reported_lost == c.apps.history().broadcasts.size());
