@@ -52,7 +52,7 @@ struct dns_member {
                                             size + wire::record_layout::signature_size)},
                                         .link = {.trip = trips.code(0)},
                                         .state = state,
-            .forced_out = false,
+                                        .forced_out = false,
                                         .is_self = round_trip && round_trip->count() == 0};
         std::vector<membership::shared_bytes> entries;
         if (!entry_key.empty()) {

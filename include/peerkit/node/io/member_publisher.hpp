@@ -55,19 +55,17 @@ public:
     /// Call after each input to the logic, before any handler runs.
     void on_input() {
         bool const has_readers = published_->has_readers();
-        if (node_.now() >= polled_at_ + poll_period) {
-            polled_at_ = node_.now();
+        if (time_point const now = node_.now(); now >= polled_at_ + poll_period) {
+            polled_at_ = now;
             return void(update(has_readers ? gossip::snapshot_scope::links : gossip::snapshot_scope::endpoints));
         }
         (void)update(gossip::snapshot_scope::members);
         if (has_readers && !node_.stopped() && !std::exchange(is_waiting_, true)) poll_later();
     }
-    /// For readers on the executor. A small cluster's links are polled for each of them, since that costs less than a
+    /// For readers on the executor. A small cluster's links are polled for each of them, since that costs about a
     /// microsecond, and a large one's only as often as for other readers.
     [[nodiscard]] gossip::member_snapshot const& current(gossip::snapshot_scope scope) {
-        bool const is_due = node_.logic().engine().known_count() <= 128 || node_.now() >= read_at_ + poll_period ||
-                            (scope == gossip::snapshot_scope::dns && !latest_.index().has_optional_terms());
-        if (scope == gossip::snapshot_scope::members || !is_due) return update(gossip::snapshot_scope::members);
+        if (scope == gossip::snapshot_scope::members || !is_due(scope)) return update(gossip::snapshot_scope::members);
         read_at_ = node_.now();
         return update(scope);
     }
@@ -76,6 +74,10 @@ public:
 private:
     static constexpr duration poll_period = std::chrono::milliseconds{400};
 
+    [[nodiscard]] bool is_due(gossip::snapshot_scope scope) const noexcept {
+        if (scope == gossip::snapshot_scope::dns && !latest_.index().has_optional_terms()) return true;
+        return node_.logic().engine().known_count() <= 128 || node_.now() >= read_at_ + poll_period;
+    }
     [[nodiscard]] gossip::member_snapshot const& update(gossip::snapshot_scope scope) {
         gossip::member_snapshot const& next = node_.logic().engine().snapshot(scope);
         if (next != latest_) published_->publish(latest_ = next);

@@ -94,7 +94,7 @@ public:
     PEERKIT_DECL void carry_out() override;
     void carry_out_and_complete() override {
         bool const nested = carrying_out_ || requests_.is_completing(); // a handler polls the event loop
-        members_.on_input();
+        (void)members_.current(gossip::snapshot_scope::members);        // before any handler runs
         if (!nested) requests_.complete_after([this] { empty_outbox(); });
         carry_out();
     }
