@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Queries, entries, snapshots and key owners as the cluster grows, on the executor and through node_thread.
-// alone: it defines a function of growth.hpp, which a batch would put into another namespace
+// alone: it defines a function of the namespace bench
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/thread_owners.hpp>

@@ -496,6 +496,7 @@ PEERKIT_DECL void publisher::on_response(cursor_pointer const& sub, sent_batch c
 }
 
 PEERKIT_DECL std::string_view publisher::check_invariants() const {
+    node_id const& self = group_.node().id(); // a map announces a subscription, but has no cursor for itself
     std::size_t size = 0, announcements = 0, active = 0, in_flight = 0;
     std::ptrdiff_t queued = 0;
     std::map<std::size_t, std::size_t> lengths;
@@ -503,14 +504,15 @@ PEERKIT_DECL std::string_view publisher::check_invariants() const {
         if (auto const broken = check_channel(chan); !broken.empty()) return broken;
         if (chan.log.size() > queue_bytes_ + max_framing) return "publisher: a log exceeds queue_bytes";
         size += chan.log.size();
-        for (cursor_pointer const& sub : chan.cursors) announcements += sub->announcements;
+        for (cursor_pointer const& sub : chan.cursors) announcements += sub->member == self ? 0 : sub->announcements;
         active += active_.count(prefix);
         for (cursor_pointer const& sub : chan.cursors) in_flight += sub->pipe->in_flight();
         queued += std::ranges::count_if(chan.cursors, &cursor::is_queued);
         ++lengths[prefix.size()];
     }
     std::size_t subscriptions = 0;
-    for (auto const& [id, member] : group_.members()) subscriptions += prefix_changes{{}, member.parts}.added.size();
+    for (auto const& [id, member] : group_.members())
+        subscriptions += id == self ? 0 : prefix_changes{{}, member.parts}.added.size();
 
     if (size != counters_.queued_bytes) return "publisher: queued bytes are miscounted";
     if (size > total_bytes_ + max_framing) return "publisher: the logs exceed total_bytes";
