@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Reading the JSON documents of Tailscale, Kubernetes, etcd and Consul, beside simdjson's DOM parser.
+// alone: it defines functions of the namespace bench
 #include <peerkit/core/detail/base64.hpp>
 #include <peerkit/discovery/kubernetes.hpp>
 #include <peerkit/discovery/tailscale.hpp>

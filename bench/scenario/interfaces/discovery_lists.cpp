@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Reading peer lists in each format, and combining the answers of strategies.
+// alone: it defines functions of the namespace bench
 #include <peerkit/discovery/all_of.hpp>
 #include <peerkit/discovery/detail/peers_text.hpp>
 #include <peerkit/discovery/filtered.hpp>

@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Looking up host names, with and without the driver, and browsing with mDNS. No packet leaves the process.
+// alone: it defines functions of the namespace bench
 #include <peerkit/core/rng.hpp>
 #include <peerkit/discovery/all_of.hpp>
 #include <peerkit/discovery/dns_pattern.hpp>

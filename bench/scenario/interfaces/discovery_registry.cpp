@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Requests to peerkit's own registry as its table grows, without sockets, storage or signatures.
+// alone: it defines functions of the namespace bench
 #include <peerkit/core/rng.hpp>
 #include <peerkit/registry/client.hpp>
 #include <peerkit/registry/peerkit_http.hpp>

@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The CPU time of DNS queries as the cluster grows, without the system calls.
+// alone: it defines a function of the namespace bench
 #include "growth.hpp"
 
 #include <peerkit/node/dns_zone.hpp>

@@ -62,7 +62,7 @@ TEST_CASE("a packet is told message by message, with whom it is about") {
 TEST_CASE("every message has the name that docs/internals/wire.md gives it") {
     std::set<std::string_view> names;
     for (int type = 0; type < 256; ++type) names.insert(sim::name_of(static_cast<wire::message_type>(type)));
-    CHECK(names.size() == 42 + 1);
+    CHECK(names.size() == 43 + 1);
     CHECK(names.contains("unknown"));
 }
 
