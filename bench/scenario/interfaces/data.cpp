@@ -120,12 +120,12 @@ void time_shared_state(bench::growth& table) {
 }
 
 /// The blocking maps run the executor's functions, so this covers both interfaces.
-template <typename Map>
-void time_map(bench::growth& table, std::string const& prefix) {
+template <typename Map, typename... Options>
+void time_map(bench::growth& table, std::string const& prefix, Options const&... options) {
     net::node_config config = on_loopback("alone");
     config.new_cluster = true;
     auto node = or_throw(net::node_thread::start(std::move(config)));
-    auto map = or_throw(Map::open(node, "map"));
+    auto map = or_throw(Map::open(node, "map", options...));
     if constexpr (requires { map.wait_ready(30s); }) or_throw(map.wait_ready(30s));
     std::size_t keys = 0, turn = 0;
     for (std::size_t const count : key_counts) {
@@ -148,5 +148,5 @@ void bench::measure_data(growth& table) {
     time_subscriptions(table);
     time_shared_state(table);
     time_map<net::thread_replicated_map>(table, "thread.replicated_map.");
-    time_map<net::thread_partitioned_map>(table, "thread.partitioned_map.");
+    time_map<net::thread_partitioned_map>(table, "thread.partitioned_map.", data::partition_options{.copies = 1});
 }
