@@ -112,7 +112,8 @@ class Suite(unittest.TestCase):
         for path in ("bin/cmake", "tests/run/tools.sh", "bench/compare/run.py", "bench/compare/mass_start.py",
                      "bench/compile_cost.py", "bench/links/run.py"):
             self.stub(path)
-        for name in ("bench/bench_accuracy", "bench/bench_detection", "bench/link_nats", "bench/link_zenoh",
+        for name in ("bench/bench_accuracy", "bench/bench_detection", "bench/bench_interfaces",
+                     "bench/link_nats", "bench/link_zenoh",
                      "compare/compare-memberlist", "compare/foca/release/compare-foca",
                      "compare/chitchat/release/compare-chitchat"):
             self.stub(f"build/bench/{name}")
