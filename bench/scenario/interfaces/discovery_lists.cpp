@@ -86,7 +86,7 @@ private:
     std::vector<candidate> peers_;
 };
 
-/// `create(peers)` returns a strategy that finds so many peers without an effect.
+/// `create(peers)` returns a strategy that finds that number of peers without an effect.
 template <typename Create>
 void measure_combinator(growth& table, std::string const& key, Create create) {
     table.add(key, {100, 1000, 10'000}, [&](std::size_t peers) {

@@ -90,7 +90,7 @@ private:
                 "no registry client");
 }
 
-/// `cost(server, nodes)` returns the cost per item at a registry with so many nodes.
+/// `cost(server, nodes)` returns the cost per item at a registry of that size.
 template <typename Cost>
 void measure_requests(growth& table, std::string const& key, Cost cost) {
     table.add(key, {100, 1000, 10'000}, [&](std::size_t nodes) {
