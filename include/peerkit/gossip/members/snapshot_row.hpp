@@ -7,6 +7,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_state.hpp>
+#include <peerkit/gossip/members/counted_ptr.hpp>
 #include <peerkit/gossip/members/shared_bytes.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/wire/detail/entry.hpp>
@@ -14,7 +15,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -46,12 +46,12 @@ struct member_route {
 /// and keeps what most members lack out of line.
 struct snapshot_row {
     struct details {
-        std::vector<shared_bytes> entries;         ///< sorted by key
-        std::shared_ptr<member_route const> route; ///< null if it follows from the record, `link` and `path_kind`
+        std::vector<shared_bytes> entries;       ///< sorted by key
+        detail::counted_ptr<member_route> route; ///< null if it follows from the record, `link` and `path_kind`
     };
 
     shared_bytes record_bytes{}; ///< null for a free row
-    std::shared_ptr<details const> more{};
+    detail::counted_ptr<details> more{};
     time_point since{};
     member_link link{};
     gossip::path_kind path_kind{};
@@ -83,11 +83,12 @@ struct snapshot_row {
     /// Call it once the record and the link are set.
     void complete(std::vector<shared_bytes> sorted_entries, member_route const& route) {
         path_kind = route.path.kind;
-        more = nullptr;
+        more = {};
         bool const is_implied = route == member_route{endpoint(), path()};
         if (is_implied && sorted_entries.empty()) return;
-        more = std::make_shared<details const>(
-            details{std::move(sorted_entries), is_implied ? nullptr : std::make_shared<member_route const>(route)});
+        details rest{std::move(sorted_entries), {}};
+        if (!is_implied) rest.route = detail::counted_ptr{route};
+        more = detail::counted_ptr{std::move(rest)};
     }
 
     [[nodiscard]] friend bool operator==(snapshot_row const& left, snapshot_row const& right) noexcept {
