@@ -30,11 +30,12 @@ public:
 
     /// Call for each record that the table stores. `started` counts only if the session is new.
     void on_record(membership::slot at, wire::record_view const& record, bool is_new_session, time_point started) {
+        byte_view const blocks = record.blocks();
         // A record without a run key is a registry's copy, which has no blocks and cannot be sent anything.
-        bool const is_unbatched = !record.left() && !record.run_key().empty() &&
-                                  !wire::find_block(record.blocks(), wire::detail::batch_layout::block_type);
+        bool const is_unbatched = !record.left() && wire::find_block(blocks, wire::run_block::type) &&
+                                  !wire::find_block(blocks, wire::detail::batch_layout::block_type);
         std::size_t const index = place(at);
-        if (find(at) == nullptr) {
+        if (index == entries_.size() || entries_[index].at != at) {
             if (is_unbatched) entries_.insert(index, {at, started});
         } else if (!is_unbatched) {
             entries_.erase(&entries_[index]);
