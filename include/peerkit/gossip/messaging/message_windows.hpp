@@ -114,8 +114,8 @@ public:
     }
     /// Whether `take` would succeed.
     [[nodiscard]] PEERKIT_DECL bool ready(short_id origin, time_point now, std::uint32_t count = 1) const noexcept;
-    /// Takes `count` broadcasts from the origin's budget, or all of it if it cannot hold so many. False if that is
-    /// used up, or there is no room for the origin.
+    /// Takes `count` broadcasts from the origin's budget, capped at its burst size. Returns false if the budget is
+    /// exhausted, or there is no room for the origin.
     [[nodiscard]] PEERKIT_DECL bool take(short_id origin, time_point now, std::uint32_t count = 1);
     /// See `message_window::mark`. Only for origins that `take` has admitted.
     PEERKIT_DECL void mark(short_id origin, std::uint64_t session, std::uint64_t sequence, time_point now,
