@@ -39,18 +39,20 @@ struct outcome {
     }
 };
 
+/// A node also forwards what it verifies, up to four times in a cluster of this size.
+void allow_forwarding(sim::world_options& options) {
+    options.invariants = sim::invariants_with_user_data(gossip::lan());
+    options.invariants.datagram_bytes +=
+        std::uint64_t{gossip::lan().message_verifies_per_second} * 2 * 4 * limits::datagram;
+}
+
 /// Runs a workload, and checks that every member receives every broadcast that was accepted.
 outcome run(workload const& load) {
     INFO("nodes ", load.nodes, ", senders ", load.senders, ", payload ", load.payload, ", burst ", load.burst,
          ", loss ", load.loss_percent, ", seed ", load.seed);
     default_nodes nodes;
     nodes.tunables.max_message_bytes = load.store_bytes;
-    cluster world{load.nodes, load.seed, nodes, [](sim::world_options& options) {
-                      options.invariants = sim::invariants_with_user_data(gossip::lan());
-                      // A node also forwards what it verifies, up to four times in a cluster of this size.
-                      options.invariants.datagram_bytes +=
-                          std::uint64_t{gossip::lan().message_verifies_per_second} * 2 * 4 * limits::datagram;
-                  }};
+    cluster world{load.nodes, load.seed, nodes, allow_forwarding};
     REQUIRE(world.joined);
     world.run_for(5s);
     world.net().set_default({.loss = percent(load.loss_percent)});
@@ -116,6 +118,49 @@ TEST_CASE("bursts that start everywhere at once are delivered, although they ove
 TEST_CASE("senders of large broadcasts are refused before the members lose any") {
     for (std::size_t const payload : {limits::datagram_payload + 1, std::size_t{20'000}})
         CHECK(run({.nodes = 10, .senders = 10, .payload = payload}).refused > 0);
+}
+
+TEST_CASE("a past overload, restarts and stalls refuse no sender while the load is within the capacity") {
+    constexpr node_index nodes = 12, steady = 8;
+    for (std::uint64_t seed = 1; seed <= (full() ? 20U : 1U); ++seed) {
+        CAPTURE(seed);
+        cluster world{nodes, seed, default_nodes{}, allow_forwarding};
+        REQUIRE(world.joined);
+        std::uint64_t accepted = 0, refused = 0, delivered = 0;
+        // Each running node broadcasts 100 times per second. Only the steady ones count as senders and receivers.
+        auto const send_for = [&](duration time, std::size_t size) {
+            for (duration const end = world.elapsed() + time; world.elapsed() < end; world.run_for(10ms)) {
+                for (node_index sender = 0; sender < nodes; ++sender) {
+                    std::vector const payload(size, static_cast<std::byte>(sender < steady));
+                    world.call(sender, [&](auto& node, time_point now, gossip::outbox&) {
+                        if (!node.broadcast("load", payload, now))
+                            ++refused;
+                        else if (sender < steady)
+                            ++accepted;
+                    });
+                }
+            }
+        };
+        world.on_deliver([&](node_index receiver, gossip::delivery const&, byte_view payload) {
+            if (receiver < steady && payload.front() != std::byte{0}) ++delivered;
+        });
+        send_for(4s, limits::datagram_payload);
+        REQUIRE(refused > 0);
+        world.run_for(5s);
+
+        refused = 0;
+        seeded_rng rng{seed};
+        for (node_index victim = steady; victim < nodes; ++victim) {
+            bool const restarts = victim % 2 == 0;
+            REQUIRE((restarts ? world.crash(victim) : world.pause(victim)));
+            send_for(1s + 1ms * static_cast<int>(uniform(rng, std::uint64_t{3000})), 100);
+            REQUIRE((restarts ? world.restart(victim) : world.resume(victim)));
+            send_for(2s, 100);
+        }
+        CHECK(refused == 0);
+        CHECK(world.run_until([&] { return delivered == accepted * (steady - 1); }, 60s, 100ms));
+        PEERKIT_CHECK_WORLD(world);
+    }
 }
 
 TEST_CASE("whatever the senders, sizes and bursts, every accepted broadcast is delivered") {

@@ -78,7 +78,7 @@ PEERKIT_DECL bool broadcasts::is_congested(const_context node, bool is_large) co
 }
 
 /// The cluster's capacity is half of what a receiver accepts, which leaves the other half for catching up.
-PEERKIT_DECL void broadcasts::count_load(const_context node, signed_broadcasts const& unit) noexcept {
+PEERKIT_DECL void broadcasts::count_load(const_context node, signed_broadcasts const& unit, time_point sent) noexcept {
     tunables const& config = node.tunables();
     auto const charge = [&](broadcast_pacer& pacer, duration cost) {
         if (unit.origin() == node.self().key())
@@ -86,10 +86,18 @@ PEERKIT_DECL void broadcasts::count_load(const_context node, signed_broadcasts c
         else
             pacer.on_received(cost, node.now());
     };
-    if (unit.origin() == node.self().key())
+    // What this node missed in a stall or a partition is not current load. An overloaded cluster is never silent.
+    constexpr duration min_silence = std::chrono::seconds{1};
+    bool is_catch_up = false;
+    if (unit.origin() == node.self().key()) {
         burst_ends_ =
             std::max(burst_ends_, node.now()) + duration{std::chrono::seconds{1}} / config.broadcasts_per_second;
-    charge(signature_pacer_, duration{std::chrono::seconds{2}} / config.message_verifies_per_second);
+    } else {
+        if (node.now() >= last_received_ + min_silence) silence_ended_ = node.now();
+        last_received_ = node.now();
+        is_catch_up = sent + min_silence / 2 < silence_ended_;
+    }
+    if (!is_catch_up) charge(signature_pacer_, duration{std::chrono::seconds{2}} / config.message_verifies_per_second);
     if (unit.fits_datagram()) return;
     duration const interval = std::min(config.offer_interval, broadcast_pacer::max_tolerance);
     duration const for_bytes = interval * static_cast<duration::rep>(unit.bytes().size()) /

@@ -189,7 +189,7 @@ private:
     // broadcast_sending.ipp
     [[nodiscard]] PEERKIT_DECL bool can_accept_own(const_context node, std::size_t size, bool is_large) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool is_congested(const_context node, bool is_large) const noexcept;
-    PEERKIT_DECL void count_load(const_context node, signed_broadcasts const& unit) noexcept;
+    PEERKIT_DECL void count_load(const_context node, signed_broadcasts const& unit, time_point sent) noexcept;
     PEERKIT_DECL void begin_batch(const_context node, std::uint64_t session) noexcept;
     PEERKIT_DECL void sign_batch_when_due(context node);
     [[nodiscard]] PEERKIT_DECL std::uint64_t wall_time(const_context node) const noexcept;
@@ -252,6 +252,8 @@ private:
     shared_bucket fetch_limit_{fetches_per_second, fetches_per_second};
     shared_bucket serve_limit_{fetches_per_second, fetches_per_second};
     time_point burst_ends_{}; ///< when this node's signatures so far would have ended at `broadcasts_per_second`
+    time_point last_received_{};
+    time_point silence_ended_{}; ///< when broadcasts last began to arrive again
     broadcast_pacer signature_pacer_;
     broadcast_pacer large_pacer_; ///< for the bytes of large broadcasts
     time_point started_{};

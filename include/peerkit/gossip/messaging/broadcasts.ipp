@@ -46,7 +46,7 @@ PEERKIT_DECL void broadcasts::retain(context node, signed_broadcasts const& unit
                                     : unit.origin() == node.self().key() ? sent + config.message_keep
                                                                          : now + config.offer_interval;
     store_.push(unit, sent, pinned_until, now, transmit_limit(node), stamp);
-    count_load(node, unit);
+    count_load(node, unit, sent);
     if (std::exchange(node.counters().broadcasts_dropped, store_.dropped()) != store_.dropped()) last_eviction_ = now;
     if (!unit.fits_datagram()) large_size_ = std::max(unit.bytes().size(), large_size_ / 8 * 7);
     // Waiting for the tick lets broadcasts that arrive together share packets.
