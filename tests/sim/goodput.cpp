@@ -40,10 +40,12 @@ struct shape {
     std::size_t size = 60'000;
     std::size_t keys = 100;
     std::size_t copies = 2;
+    std::uint64_t max_disk_ms = 0; ///< each disk write takes a random time up to this; 0 keeps the map in memory
+    bool has_one_client = false;
 
     [[nodiscard]] bool uses_map() const { return kind == operation::set || kind == operation::get; }
     /// A lone reader that stores nothing, because local reads would hide the remote ones.
-    [[nodiscard]] std::size_t clients() const { return kind == operation::get ? 1 : nodes; }
+    [[nodiscard]] std::size_t clients() const { return has_one_client || kind == operation::get ? 1 : nodes; }
     [[nodiscard]] std::size_t bytes_in(duration time) const {
         return static_cast<std::size_t>(kbit * 125 * static_cast<std::uint64_t>(time / 1ms) / 1'000);
     }
@@ -83,8 +85,10 @@ struct tally {
 class loaded_cluster : public tests::partitioned_cluster {
 public:
     explicit loaded_cluster(shape const& load)
-        : partitioned_cluster{load.nodes, [load](node_index i) { return load.partitioning(i); }}, load_{load},
-          value_(load.size, 'v') {
+        : partitioned_cluster{load.nodes, [load](node_index i) { return load.partitioning(i); },
+                              tests::everywhere(
+                                  peerkit::data::map_options{.directory = load.max_disk_ms != 0 ? "maps" : ""})},
+          load_{load}, value_(load.size, 'v') {
         for (node_index i = 0; i < load.nodes; ++i) {
             (*this)[i].on_topic("large", [this](peerkit::gossip::incoming const& request) {
                 return request.payload.empty() ? value_ : std::string{};
@@ -112,6 +116,8 @@ public:
 private:
     void start_call(node_index from) {
         ++in_flight_;
+        for (node_index i = 0; load_.max_disk_ms != 0 && i < load_.nodes; ++i)
+            disk_of(i).latency = 1ms + 1ms * static_cast<int>(peerkit::uniform(rng_, load_.max_disk_ms));
         auto const on_end = [this, from](auto const& outcome) {
             --in_flight_;
             ++(outcome ? tally_.succeeded : tally_.failed);
@@ -128,6 +134,7 @@ private:
 
     shape load_;
     std::string value_;
+    peerkit::seeded_rng rng_{1};
     std::map<node_index, std::size_t> started_;
     std::size_t in_flight_ = 0;
     bool is_running_ = false;
@@ -144,14 +151,18 @@ void check_goodput(shape const& load) {
     // Even if all of these calls queue for one member, they need only half their time.
     std::size_t const safe_width = per_timeout / (2 * load.nodes);
     for (std::size_t width : {safe_width, per_timeout / 2, 3 * per_timeout}) {
-        // Plain requests beyond this limit fail at once.
-        if (!load.uses_map()) width = std::min<std::size_t>(width, peerkit::gossip::tunables{}.max_requests - 6);
+        // Plain requests beyond the limit fail at once, and the idle map has some of its own in flight to each member.
+        if (!load.uses_map())
+            width =
+                std::min<std::size_t>(width, peerkit::gossip::tunables{}.max_requests - 4 * std::size_t{load.nodes});
         if (width <= 4) continue;
         CAPTURE(width);
         tally const heavy = c.run_load(width, timeouts * timeout);
         CHECK(heavy.succeeded >= light.succeeded * 3 / 4);
-        // Connections that are loaded in both directions do not share an uplink evenly enough for this.
-        if (width == safe_width && load.uses_map()) CHECK(heavy.failed == 0);
+        // Connections that are loaded in both directions do not share an uplink evenly enough for plain requests, and
+        // one of them can stall a write that needs three.
+        if (width == safe_width && load.uses_map())
+            CHECK(heavy.failed <= (load.kind == operation::set && load.copies == 3 ? heavy.succeeded / 50 : 0));
     }
 }
 
@@ -176,6 +187,18 @@ TEST_CASE("no write fails if a load that needs half its timeout is spread over t
     tally const light = c.run_load(4, timeout), heavy = c.run_load(96, 2 * timeout);
     CHECK(heavy.failed == 0);
     CHECK(heavy.succeeded >= 2 * light.succeeded * 9 / 10);
+}
+
+TEST_CASE("large writes are not held back by a slow disk as if it were a full link") {
+    for (std::uint64_t const max_disk_ms : {30U, 100U}) {
+        CAPTURE(max_disk_ms);
+        auto const writes_of = [&](std::size_t size) {
+            loaded_cluster c{{.kbit = 10'000'000, .size = size, .max_disk_ms = max_disk_ms, .has_one_client = true}};
+            return c.run_load(32, 40ms * static_cast<int>(max_disk_ms)).succeeded;
+        };
+        std::size_t const small = writes_of(100), large = writes_of(60'000);
+        CHECK(large >= small / 3);
+    }
 }
 
 TEST_CASE("partitioned writes fill a path that has become longer") {

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
@@ -20,8 +21,8 @@ namespace data::detail {
 /// The calls of all clients, and the replication that they cause, wait in the same queues. A `send_window` reacts to
 /// delay alone, so it would leave some windows wide open and starve the others. Here, delay only sets the bounds: the
 /// window holds at least what is answered within the target delay, and at most what is answered `max_extra_delay`
-/// later. In between, it grows with the calls that wait for it. Callers therefore wait about equally long,
-/// and mostly before their call is sent, when it costs no bandwidth if it expires.
+/// later. In between, it is a fraction of the lane's calls, the same for all lanes of a client. Callers therefore wait
+/// about equally long, and under overload mostly before their call is sent, when it costs no bandwidth if it expires.
 class call_window {
 public:
     static constexpr std::size_t initial_size = std::size_t{48} << 10U;
@@ -39,7 +40,8 @@ public:
     }
 
     /// @param backlog the bytes that are waiting for this window
-    void on_response(sample const& sent, time_point now, std::size_t backlog) noexcept {
+    /// @param mean_delay of recent responses in all of the client's lanes
+    void on_response(sample const& sent, time_point now, std::size_t backlog, duration mean_delay) noexcept {
         duration const delay = now - sent.sent_at;
         update_min_delay(delay, now);
         std::size_t const max_size = 3 * sent.in_flight;
@@ -47,7 +49,7 @@ public:
         auto const answered_within = [&](duration time) {
             return gossip::detail::send_window::scale(sent.in_flight, time, delay);
         };
-        std::size_t const share = std::clamp(std::max(backlog / backlog_per_window, initial_size),
+        std::size_t const share = std::clamp(fraction_to_send(backlog + sent.in_flight, mean_delay),
                                              answered_within(target()), answered_within(target() + max_extra_delay));
         size_ = std::max(std::min(share, max_size), delay <= target() ? size_ : 0);
     }
@@ -57,8 +59,6 @@ private:
     static constexpr duration min_target = std::chrono::milliseconds{20};
     /// On a short path, this keeps writes within `partition_server::arrival_tolerance`, so that none is sent twice.
     static constexpr duration max_extra_delay = std::chrono::milliseconds{400};
-    /// Calls then wait this many round trips, which at the upper bound is most of the default timeout.
-    static constexpr std::size_t backlog_per_window = 20;
     /// A longer minimum is transmission time on a slow link, which a larger window would only multiply.
     static constexpr duration max_rtt = std::chrono::seconds{1};
     static constexpr duration steady_time = std::chrono::seconds{3};
@@ -69,6 +69,14 @@ private:
         duration min_delay = duration::max(), max_delay{};
     };
 
+    /// While responses are quick, no call is near its timeout and the delay may be a disk's, so most calls are sent. The
+    /// fraction falls to 1/21 at the upper bound, where 20 round trips of waiting are most of the default timeout.
+    [[nodiscard]] static std::size_t fraction_to_send(std::size_t bytes, duration mean_delay) noexcept {
+        constexpr std::uint64_t max_round_trips = 20, limit = max_extra_delay / std::chrono::milliseconds{1};
+        std::uint64_t const delay =
+            std::min(static_cast<std::uint64_t>(mean_delay / std::chrono::milliseconds{1}), limit);
+        return static_cast<std::size_t>(bytes * limit * limit / (limit * limit + max_round_trips * delay * delay));
+    }
     [[nodiscard]] duration target() const noexcept { return std::max(min_target, min_delay_ + min_delay_ / 2); }
     /// Competing calls make the delay fluctuate. If it stays high and steady, the path has become longer instead.
     void update_min_delay(duration delay, time_point now) noexcept {

@@ -125,6 +125,7 @@ private:
     bool allow_fewer_;
     std::map<std::pair<short_id, bool>, lane> lanes_; ///< by owner and `is_write`
     std::size_t in_flight_ = 0, queued_bytes_ = 0;
+    duration mean_delay_{}; ///< of recent responses in all lanes
     std::multimap<time_point, call_pointer> retries_;
     pending_calls pending_writes_;
 };

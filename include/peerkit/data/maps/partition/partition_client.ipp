@@ -179,8 +179,11 @@ PEERKIT_DECL void partition_client::send(call_pointer const& call, storage_node 
         route.bytes_in_flight -= call->encoded.size();
         if (body) route.expected_result = std::max(body->size(), route.expected_result - route.expected_result / 16);
         // A failure may be quicker than the path allows, and so is evidence only of congestion.
-        if (body || ended_at - now > route.pipe->delay())
-            route.window.on_response({now, size + calls * route.expected_result}, ended_at, route.backlog());
+        if (body || ended_at - now > route.pipe->delay()) {
+            mean_delay_ += (ended_at - now - mean_delay_) / 16;
+            route.window.on_response({now, size + calls * route.expected_result}, ended_at, route.backlog(),
+                                     mean_delay_);
+        }
         // This rejection carries the owner's clock, so the retry can succeed however far the two clocks are apart.
         if (!body && body.error() == data_error::write_is_late)
             route.arrival_offset = body.error().position() - sent_at;
