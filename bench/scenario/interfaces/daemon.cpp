@@ -12,7 +12,6 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
-#include <limits>
 #include <string>
 #include <thread>
 #include <utility>
@@ -30,17 +29,15 @@ live::running_daemon start_daemon(std::vector<std::string> flags) {
     return {PEERKIT_BENCH_DAEMON, "07" + std::string(62, '0'), std::move(flags)}; // with crowd::test_key
 }
 
-/// The client's CPU time plus the daemon's, in the best of five runs.
+/// The client's CPU time plus the daemon's, as the median of five runs.
 double command_seconds(live::running_daemon const& daemon, std::vector<std::string> const& words,
                        std::function<void()> const& between_runs) {
-    double best = std::numeric_limits<double>::infinity();
-    for (int round = 0; round < 5; ++round) {
+    return at_reference_speed(5, [&] {
+        between_runs();
         double const before = daemon.cpu_seconds();
         double const client = daemon.run(words);
-        best = std::min(best, client + daemon.cpu_seconds() - before);
-        between_runs();
-    }
-    return best;
+        return client + daemon.cpu_seconds() - before;
+    });
 }
 
 /// A lone daemon whose maps grow, because the crowd's members do not take part in maps.

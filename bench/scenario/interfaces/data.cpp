@@ -111,11 +111,11 @@ void time_shared_state(bench::growth& table) {
         auto publisher = or_throw(net::shared_state::open(nodes.first, "state", ours));
         auto const replica = or_throw(net::shared_state::open(nodes.second, "state", theirs));
         nodes.run_until([&] { return publisher.ready() && replica.ready(); });
-        double const seconds = measure::seconds([&] {
+        auto const publish_all = [&] {
             for (std::size_t i = 0; i < count; ++i) or_throw(publisher.publish(std::to_string(i), "update"));
             nodes.run_until([&] { return theirs.merged >= count; });
-        });
-        return per_item(seconds, count);
+        };
+        return per_item(bench::at_reference_speed(1, [&] { return measure::seconds(publish_all); }), count);
     });
 }
 

@@ -46,7 +46,7 @@ public:
         measure::side_by_side times;
         for (std::size_t round = 0; round < rounds; ++round) times.add(repeated(read), repeated(parse));
         worst_ratio_ = std::max(worst_ratio_, times.time_ratio().median());
-        return times.ours() / static_cast<double>(calls * items);
+        return cpu_seconds_per_call(read) / static_cast<double>(items);
     }
     /// Returns the highest ratio of a reader's time to the DOM parser's.
     [[nodiscard]] double worst_ratio() const noexcept { return worst_ratio_; }

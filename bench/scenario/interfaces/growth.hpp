@@ -4,6 +4,7 @@
 #define PEERKIT_BENCH_SCENARIO_INTERFACES_GROWTH_HPP
 
 #include "support/measure.hpp"
+#include "timing.hpp"
 
 #include <algorithm>
 #include <array>
@@ -12,32 +13,11 @@
 #include <cstdio>
 #include <functional>
 #include <iterator>
-#include <limits>
 #include <map>
 #include <string>
 #include <utility>
 
 namespace bench {
-
-/// Returns the time of one call in the fastest of five rounds, each of which lasts at least two milliseconds.
-/// @param clock returns the CPU seconds of whoever does the work
-inline double cpu_seconds_per_call(std::function<void()> const& call,
-                                   std::function<double()> const& clock = measure::processor_seconds) {
-    double best = std::numeric_limits<double>::infinity();
-    std::size_t calls = 1;
-    for (int rounds = 0; rounds < 5;) {
-        double const start = clock();
-        for (std::size_t i = 0; i < calls; ++i) call();
-        double const spent = clock() - start;
-        if (spent < 0.002) {
-            calls *= 2;
-            continue;
-        }
-        best = std::min(best, spent / static_cast<double>(calls));
-        ++rounds;
-    }
-    return best;
-}
 
 /// The results of the benchmark. An item is whatever the answer consists of: one member in a listing, or the whole
 /// answer if its size is constant. A feature's growth is its cost per item at the largest size, relative to the middle

@@ -21,6 +21,7 @@ int main(int argc, char** argv) {
         std::fputs("usage: bench_interfaces [discovery|members|data|dns|daemon]...\n", stderr);
         return 2;
     }
+    bench::stay_on_this_core();
     bench::growth table;
     for (auto const& [name, measure_section] : sections) {
         if (chosen.empty() || std::ranges::count(chosen, name) != 0) measure_section(table);

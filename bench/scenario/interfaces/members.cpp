@@ -123,10 +123,14 @@ void on_executor(bench::growth& table) {
     members all{node.local().port, [&] { node_seconds += measure::seconds([&] { loop.poll(); }); }};
     std::size_t turn = 0;
     for (std::size_t const size : cluster_sizes()) {
-        auto const added = static_cast<double>(size - all.size());
-        node_seconds = 0;
-        grow(all, size, node);
-        table.record("node.new_member", size, node_seconds / added);
+        constexpr std::size_t steps = 5;
+        std::size_t const added = (size - all.size()) / steps;
+        all.reserve(size);
+        table.record("node.new_member", size, bench::at_reference_speed(steps, [&] {
+                         node_seconds = 0;
+                         grow(all, all.size() + added, node);
+                         return node_seconds / static_cast<double>(added);
+                     }));
         stopwatch const watch{table, "node.", size};
         time_common_calls(watch, node, all);
         time_queries(watch, node, all);
