@@ -13,6 +13,7 @@
 #include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/gossip/engine.hpp>
 #include <peerkit/gossip/policies.hpp>
+#include <peerkit/wire/detail/broadcast_batch.hpp>
 
 #include <algorithm>
 #include <array>
@@ -159,8 +160,12 @@ void announce(peer& p, std::size_t number, std::uint64_t incarnation, ip_endpoin
     require(normalize(d).has_value(), "the description is not valid");
     std::array<std::byte, limits::record> room;
     auto const run = wire::run_block{2, 2, p.run}.encode();
+    // Without this block, a node would keep the state that members of release 0.4 need.
+    constexpr auto batches = wire::detail::batch_layout::block;
+    std::array<std::byte, wire::run_block::whole + batches.size()> blocks{};
+    std::ranges::copy(batches, std::ranges::copy(run, blocks.begin()).out);
     auto const record = must(crypto::sign_record(identity, network(), d, incarnation, false, room,
-                                                 p.run == crypto::run_key{} ? byte_view{} : byte_view{run}),
+                                                 p.run == crypto::run_key{} ? byte_view{} : byte_view{blocks}),
                              "no record");
     p.record.assign(record.bytes().begin(), record.bytes().end());
     p.id = record.id();
