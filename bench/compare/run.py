@@ -125,7 +125,8 @@ SCENARIOS = [
      {"cpu_ms_per_s": "idle128.cpu", "bytes_per_s": "idle128.bytes", "datagrams_per_s": None}),
 ]
 # Keys of bench/bars.txt, which are ours divided by theirs.
-AGAINST_MEMBERLIST = {"join.vs_memberlist": "join256", "node.cpu.vs_memberlist": "idle128.cpu"}
+AGAINST_MEMBERLIST = {"join.vs_memberlist": "join256", "node.cpu.vs_memberlist": "idle128.cpu",
+                      "broadcast.cpu.vs_memberlist": "bursts32.cpu"}
 MICRO = {"ping_ns": ("dispatch.sealed_ping.ns", "ping"), "stale_update_ns": ("dispatch.stale_update.ns_10k", "stale_update"),
          "new_member_ns": ("dispatch.new_member.ns", "new_member")}
 
@@ -197,6 +198,12 @@ def main():
             if measure in ours:
                 values["peerkit"] = ours[measure]
             row(f"10,000 members: {figure}", "micro", figure, values, key)
+
+    if "memberlist" in others:
+        pair = {"peerkit": chosen.live.resolve(), "memberlist": others["memberlist"]}
+        taken = in_turns(pair, ("bursts", 32, 200), 1 if chosen.quick else 5)
+        for figure, key in {"cpu_us": "bursts32.cpu", "missed": None}.items():
+            row(f"bursts, 32: {figure}", "bursts32", figure, {n: f[figure] for n, f in taken.items()}, key)
 
     if chitchat:
         maps = {"peerkit": chosen.live.resolve().with_name("bench_replicated_map"), "chitchat": chitchat}

@@ -6,6 +6,7 @@
 //        bench_live detect NODES KILLS
 //        bench_live idle NODES SECONDS
 //        bench_live broadcast NODES COUNT
+//        bench_live bursts NODES COUNT
 //        bench_live serve NODES FIRST COUNT    part of a cluster; see bench/compare/cluster.py
 #include <support/live_nodes.hpp>
 #include <support/measure.hpp>
@@ -14,6 +15,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -283,6 +285,39 @@ broadcast_figures broadcast(std::size_t nodes, std::size_t count) {
     return {took, missed};
 }
 
+struct burst_figures {
+    double cpu_us;      ///< of all nodes, per delivery
+    std::size_t missed; ///< deliveries that had not come 10 s after the last burst
+};
+
+/// Every 25 ms, the next node broadcasts 25 messages of 100 bytes.
+burst_figures bursts(std::size_t nodes, std::size_t count) {
+    constexpr std::size_t burst_size = 25;
+    std::atomic<std::size_t> delivered = 0;
+    cluster all;
+    all.make(nodes);
+    all.start(nodes);
+    require(all.await_all(120s).has_value(), "the nodes did not find each other");
+    all.each([&](std::size_t, net::node& n) {
+        require(n.on_message("bench", [&delivered](gossip::incoming const&) { ++delivered; }).has_value(),
+                "no handler");
+    });
+    std::this_thread::sleep_for(3s);
+    std::array<std::byte, 100> const payload{};
+    double const before = process_seconds();
+    for (std::size_t burst = 0; burst < count; ++burst) {
+        all.each([&](std::size_t number, net::node& n) {
+            if (number != burst % nodes) return;
+            for (std::size_t i = 0; i < burst_size; ++i) require(n.broadcast("bench", payload).has_value(), "not sent");
+        });
+        std::this_thread::sleep_for(25ms);
+    }
+    std::size_t const expected = count * burst_size * (nodes - 1);
+    for (auto const end = clock::now() + 10s; delivered < expected && clock::now() < end;)
+        std::this_thread::sleep_for(20ms);
+    return {(process_seconds() - before) * 1e6 / static_cast<double>(delivered), expected - delivered};
+}
+
 // ---- Nodes for fault injection -------------------------------------------------------------------------------------
 
 /// Runs nodes and prints their membership events until stdin closes. bench/compare/cluster.py defines the format.
@@ -372,11 +407,14 @@ int main(int argc, char** argv) {
         std::string list;
         for (auto const& latency : f.latency_ms) list += (list.empty() ? "" : ", ") + json_time(latency);
         std::printf("{\"latency_ms\": [%s], \"missed\": %zu}\n", list.c_str(), f.missed);
+    } else if (what == "bursts" && argc == 4) {
+        auto const f = bursts(number(argv[2]), number(argv[3]));
+        std::printf("{\"cpu_us\": %.6g, \"missed\": %zu}\n", f.cpu_us, f.missed);
     } else if (what == "serve" && (argc == 5 || (argc == 6 && std::string_view{argv[5]} == "stable"))) {
         serve(number(argv[2]), number(argv[3]), number(argv[4]), argc == 6);
     } else {
         std::fprintf(stderr, "usage: bench_live [join NODES LIMIT | detect NODES KILLS | idle NODES SECONDS | "
-                             "broadcast NODES COUNT | serve NODES FIRST COUNT [stable]]\n");
+                             "broadcast NODES COUNT | bursts NODES COUNT | serve NODES FIRST COUNT [stable]]\n");
         return 2;
     }
 }

@@ -1,13 +1,14 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The twin of bench_live with hashicorp/memberlist: the same scenarios, one line of JSON each.
 //
-// usage: compare-memberlist join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | state PORT SEED FILE | micro
+// usage: compare-memberlist join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | bursts NODES COUNT | state PORT SEED FILE | micro
 //
-// DefaultLANConfig with a key for AES-256, and nothing else changed but addresses and the log. All nodes share one process
+// DefaultLANConfig with a key for AES-256, and, except in bursts, nothing else changed but addresses and the log. All nodes share one process
 // and two cores, as those of bench_live do.
 package main
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -137,6 +138,7 @@ type payload []byte
 func (p payload) Invalidates(memberlist.Broadcast) bool { return false }
 func (p payload) Message() []byte                       { return p }
 func (p payload) Finished()                             {}
+func (p payload) UniqueBroadcast()                      {}
 
 type cluster struct {
 	wanted         int
@@ -177,7 +179,7 @@ func (c *cluster) delivered(id uint32) {
 	c.last[id] = time.Now()
 }
 
-func makeCluster(size int) *cluster {
+func makeCluster(size int, options ...func(*memberlist.Config)) *cluster {
 	c := &cluster{wanted: size, arrived: map[uint32]int{}, last: map[uint32]time.Time{}}
 	silent := log.New(io.Discard, "", 0)
 	for i := 0; i < size; i++ {
@@ -202,6 +204,9 @@ func makeCluster(size int) *cluster {
 		config.SecretKey = key
 		config.Events = n
 		config.Delegate = n
+		for _, option := range options {
+			option(config)
+		}
 		n.list = must(memberlist.Create(config))
 		c.nodes = append(c.nodes, n)
 	}
@@ -274,15 +279,19 @@ func idle(nodes, seconds int) map[string]float64 {
 		"datagrams_per_s": float64(c.packets.Load()-packets) / per}
 }
 
-// broadcast tells all nodes 256 bytes, again and again, from a different node each time.
-func broadcast(nodes, count int) map[string]any {
-	c := makeCluster(nodes)
+func (c *cluster) settle() {
 	var lists []*memberlist.Memberlist
 	for _, n := range c.nodes {
 		lists = append(lists, n.list)
 	}
 	formCluster(lists)
 	time.Sleep(3 * time.Second)
+}
+
+// broadcast tells all nodes 256 bytes, again and again, from a different node each time.
+func broadcast(nodes, count int) map[string]any {
+	c := makeCluster(nodes)
+	c.settle()
 	var took []any
 	missed := 0
 	for i := 0; i < count; i++ {
@@ -310,13 +319,43 @@ func broadcast(nodes, count int) map[string]any {
 	return map[string]any{"latency_ms": took, "missed": missed}
 }
 
+// bursts lets the next node broadcast 25 messages of 100 bytes every 25 ms. The nodes gossip as often as peerkit's do,
+// because the default interval cannot carry this load.
+func bursts(nodes, count int) map[string]any {
+	const burstSize = 25
+	c := makeCluster(nodes, func(config *memberlist.Config) { config.GossipInterval = 20 * time.Millisecond })
+	c.settle()
+	before := processSeconds()
+	for burst := range count {
+		for i := range burstSize {
+			m := make([]byte, 100)
+			binary.BigEndian.PutUint32(m, uint32(burst*burstSize+i))
+			c.nodes[burst%nodes].NotifyMsg(m)
+		}
+		time.Sleep(25 * time.Millisecond)
+	}
+	delivered := func() (sum int) {
+		c.mutex.Lock()
+		defer c.mutex.Unlock()
+		for _, arrived := range c.arrived {
+			sum += arrived - 1 // the sender does not count
+		}
+		return sum
+	}
+	expected := count * burstSize * (nodes - 1)
+	for end := time.Now().Add(10 * time.Second); delivered() < expected && time.Now().Before(end); {
+		time.Sleep(20 * time.Millisecond)
+	}
+	return map[string]any{"cpu_us": (processSeconds() - before) * 1e6 / float64(delivered()), "missed": expected - delivered()}
+}
+
 func main() {
 	runtime.GOMAXPROCS(2)
 	number := func(i int) int {
 		require(len(os.Args) > i, "an argument is missing")
 		return must(strconv.Atoi(os.Args[i]))
 	}
-	require(len(os.Args) > 1, "usage: join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | state PORT SEED FILE | micro")
+	require(len(os.Args) > 1, "usage: join NODES LIMIT | serve NODES FIRST COUNT [SUSPICION_MULT] | idle NODES SECONDS | broadcast NODES COUNT | bursts NODES COUNT | state PORT SEED FILE | micro")
 	var figures any
 	switch os.Args[1] {
 	case "join":
@@ -336,6 +375,8 @@ func main() {
 		figures = idle(number(2), number(3))
 	case "broadcast":
 		figures = broadcast(number(2), number(3))
+	case "bursts":
+		figures = bursts(number(2), number(3))
 	case "micro":
 		figures = micro()
 	default:
