@@ -71,11 +71,11 @@ private:
 
     /// While responses are quick, no call is near its timeout and the delay may be a disk's, so most calls are sent. The
     /// fraction falls to 1/21 at the upper bound, where 20 round trips of waiting are most of the default timeout.
-    [[nodiscard]] static std::size_t fraction_to_send(std::size_t bytes, duration mean_delay) noexcept {
+    [[nodiscard]] static std::size_t fraction_to_send(std::size_t demand, duration mean_delay) noexcept {
         constexpr std::uint64_t max_round_trips = 20, limit = max_extra_delay / std::chrono::milliseconds{1};
         std::uint64_t const delay =
             std::min(static_cast<std::uint64_t>(mean_delay / std::chrono::milliseconds{1}), limit);
-        return static_cast<std::size_t>(bytes * limit * limit / (limit * limit + max_round_trips * delay * delay));
+        return static_cast<std::size_t>(demand * limit * limit / (limit * limit + max_round_trips * delay * delay));
     }
     [[nodiscard]] duration target() const noexcept { return std::max(min_target, min_delay_ + min_delay_ / 2); }
     /// Competing calls make the delay fluctuate. If it stays high and steady, the path has become longer instead.
