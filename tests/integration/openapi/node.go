@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 
 	"client/node"
@@ -32,6 +33,8 @@ func readStatus(api *node.DefaultAPIService, peerID string) {
 	expect(strings.Contains(ok(api.GetDashboard(ctx).Execute()), "<title>"), true)
 	expect(strings.Contains(ok(api.GetMetrics(ctx).Execute()), "peerkit_node_"), true)
 	expect(len(ok(api.GetHealth(ctx).Execute()).Maps), 2)
+	expect(len(ok(api.GetHealth(ctx).Prefer("return=minimal").Execute()).Members), 0)
+	expect(ok(api.GetLiveness(ctx).Execute()).Status, "ok")
 	expect(ok(api.GetReadiness(ctx).Execute()).Ready, true)
 	expect(ok(api.ListMembers(ctx).Name("n1").Departed(true).Execute()).Members.Members[0].Id, peerID)
 	expect(ok(api.ListMembers(ctx).Explain(peerID).Execute()).Explanation.State, node.ALIVE)
@@ -45,7 +48,12 @@ func describeNode(api *node.DefaultAPIService) {
 	ok(api.SetEntry(ctx, "a/b").Body(string(binary)).Execute())
 	expect(ok(api.ListEntries(ctx).Prefix("a/").Execute()).Entries[0].GetValueBase64(), "/wAK")
 	ok(api.EraseEntry(ctx, "a/b").Execute())
+	everyone := ok(api.ListChanges(ctx).Execute())
+	expect([]any{everyone.Complete, len(everyone.Members)}, []any{true, 2})
 	ok(api.SetLabel(ctx, "zone").Body("a").Execute())
+	changes := ok(api.ListChanges(ctx).Since(everyone.Cursor).Execute())
+	hasZone := func(member node.Member) bool { return member.Labels["zone"] == "a" }
+	expect([]bool{changes.Complete, slices.ContainsFunc(changes.Members, hasZone)}, []bool{false, true})
 	expect(ok(api.ListMembers(ctx).Filter("zone=a").Execute()).Members.Members[0].Labels["zone"], "a")
 	ok(api.RemoveLabel(ctx, "zone").Execute())
 	ok(api.SetService(ctx, "job").Check("ttl:1h").Keep(true).Body("80").Execute())
