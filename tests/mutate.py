@@ -33,6 +33,7 @@ import mutations  # noqa: E402
 PROGRAMS = CORE, GOSSIP, DATA, REGISTRY = [f"tests/peerkit_unit_{name}" for name in ("core", "gossip", "data", "registry")]
 # The programs that may notice a bug in each layer, the most likely one first.
 NEAR = {
+    "core": (CORE,),
     "wire": (CORE, DATA),
     "gossip": (GOSSIP,),
     "node": (GOSSIP,),
