@@ -125,7 +125,8 @@ private:
 
 peerkit::sim::verdict run_with_traffic(peerkit::sim::plan const& plan) {
     auto tunables = peerkit::gossip::lan();
-    if (plan.seed % 2 == 0) tunables.max_served_requests = 32; // so that members are often too busy
+    if (plan.seed % 2 == 0) tunables.max_served_requests = 32;                   // so that members are often too busy
+    if (plan.seed % 3 == 0) tunables.message_keep = 4 * tunables.offer_interval; // so that outages lose broadcasts
     return messaging::run_faults<messaging::traffic_workload>(plan, peerkit::sim::property::requests_end, tunables);
 }
 
