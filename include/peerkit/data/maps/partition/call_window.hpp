@@ -69,8 +69,8 @@ private:
         duration min_delay = duration::max(), max_delay{};
     };
 
-    /// While responses are quick, no call is near its timeout and the delay may be a disk's, so most calls are sent. The
-    /// fraction falls to 1/21 at the upper bound, where 20 round trips of waiting are most of the default timeout.
+    /// While responses are quick, no call is near its timeout and the delay may be a disk's, so most calls are sent.
+    /// The fraction falls to 1/21 at the upper bound, where 20 round trips of waiting are most of the default timeout.
     [[nodiscard]] static std::size_t fraction_to_send(std::size_t demand, duration mean_delay) noexcept {
         constexpr std::uint64_t max_round_trips = 20, limit = max_extra_delay / std::chrono::milliseconds{1};
         std::uint64_t const delay =
