@@ -107,7 +107,9 @@ void check_known_part(byte_view written, byte_view plain) {
         byte_view const known = ours.bytes(ours.u16());
         require(ours && !known.empty() && known.size() <= whole.size());
         std::vector<std::byte> begins(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(known.size()));
-        if (type == static_cast<std::uint8_t>(message_type::exchange_begin)) begins[0] &= std::byte{3};
+        if (type == static_cast<std::uint8_t>(message_type::exchange_begin))
+            begins[0] &=
+                std::byte{wire::exchange_flags::join | wire::exchange_flags::reply | wire::exchange_flags::full};
         bool const has_flags = type == static_cast<std::uint8_t>(message_type::dead) &&
                                (known.size() - wire::detail::accusation_head) % 8 == 1;
         if (has_flags) begins.back() &= std::byte{wire::dead_flags::forced_out | wire::dead_flags::pruned};
