@@ -9,6 +9,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -55,6 +56,12 @@ template <typename E>
     return one;
 }
 
+/// The two numbers of an error about a limit.
+struct limit_excess {
+    std::uint64_t actual = 0; ///< 0 if it is not known, for example because reading stopped at the limit
+    std::uint64_t limit = 0;
+};
+
 /// What went wrong, and where. Trivially copyable, four words.
 ///
 /// Functions that are written for Asio can take it as a `std::error_code`, which keeps only domain and value.
@@ -76,13 +83,33 @@ public:
     constexpr error(E value, std::uint64_t position = 0, char const* field = "") noexcept
         : domain_{&domain_of<E>::get()}, field_{field}, position_{position}, value_{static_cast<std::uint16_t>(value)} {
     }
+    /// Creates an error about a limit, whose message has both numbers. `position()` is the limit if `detail()` says so,
+    /// and otherwise the actual value.
+    template <ErrorEnum E>
+    [[nodiscard]] static constexpr error over_limit(E value, std::uint64_t actual, std::uint64_t limit,
+                                                    char const* field = "") noexcept {
+        error created{value, actual, field};
+        created.set_extra(limit < extra_end ? limit : extra_end - 1);
+        created.flags_ = has_limit;
+        return created;
+    }
 
     /// Returns the name of the domain, such as "core".
     [[nodiscard]] std::string_view domain() const noexcept { return domain_->name; }
     /// Returns the value of the enum as a number.
     [[nodiscard]] std::uint16_t value() const noexcept { return value_; }
     /// Returns a number with details, such as an offset or an errno. `detail` returns its meaning.
-    [[nodiscard]] std::uint64_t position() const noexcept { return has(scoped) ? short_position_ : position_; }
+    [[nodiscard]] std::uint64_t position() const noexcept {
+        if (auto const numbers = excess(); numbers && !has(embedded))
+            return detail() == error_detail::limit ? numbers->limit : numbers->actual;
+        return has(scoped) ? extra() : position_;
+    }
+    /// Returns the actual value and the limit, if the error is about a size or count that exceeds one.
+    [[nodiscard]] constexpr std::optional<limit_excess> excess() const noexcept {
+        if (!has(has_limit)) return std::nullopt;
+        if (!has(scoped | embedded)) return limit_excess{position_, extra()};
+        return limit_excess{extra() / packed_limit_end, extra() % packed_limit_end};
+    }
     /// Returns the name of the refused part of the input; empty if there is none. Has static lifetime.
     [[nodiscard]] std::string_view field() const noexcept { return field_; }
     /// Returns the component or option that `within` has named; empty if there is none. Has static lifetime.
@@ -95,11 +122,22 @@ public:
         return domain_->detail != nullptr ? domain_->detail(value_) : error_detail::unspecified;
     }
 
+    /// Returns the numbers as they follow the sentence in a message, such as ": 70; the limit is 63".
+    [[nodiscard]] std::string numbers() const {
+        using peerkit::detail::describe;
+        auto const both = excess();
+        if (!both) return describe(detail(), position());
+        bool const is_size = domain_->detail != nullptr && domain_->detail(value_) == error_detail::bytes;
+        return (has(embedded) ? describe(error_detail::offset, position_) : "") +
+               describe(is_size ? error_detail::bytes : error_detail::count, both->actual) + "; the limit is " +
+               std::to_string(both->limit);
+    }
+
     /// Returns a text for logs with domain, sentence, position and field, such as "net: the connection was not made:
     /// Connection refused (errno 111) (dial)".
     [[nodiscard]] std::string message() const {
         std::string text{domain()};
-        text.append(": ").append(sentence()).append(peerkit::detail::describe(detail(), position()));
+        text.append(": ").append(sentence()).append(numbers());
         if (auto const name = peerkit::detail::qualified_field(scope(), field_); !name.empty())
             text.append(" (").append(name).append(")");
         return text;
@@ -122,9 +160,9 @@ public:
     /// in a part of their input. The copy has no scope.
     [[nodiscard]] constexpr error at(std::uint64_t position, char const* field) const noexcept {
         error copy{*this};
+        copy.flags_ = copy.pack_excess() ? embedded | has_limit : embedded;
         copy.position_ = position;
         copy.field_ = field;
-        copy.flags_ = embedded;
         return copy;
     }
 
@@ -134,8 +172,10 @@ public:
     /// "dns_name.names"; must have static lifetime
     [[nodiscard]] constexpr error within(char const* scope) const noexcept {
         error copy{*this};
-        if (!has(scoped))
-            copy.short_position_ = position_ < UINT32_MAX ? static_cast<std::uint32_t>(position_) : UINT32_MAX;
+        if (!has(scoped) && (has(embedded) || !copy.pack_excess())) {
+            copy.flags_ &= embedded;
+            copy.set_extra(position_ < UINT32_MAX ? position_ : UINT32_MAX);
+        }
         copy.scope_ = scope;
         copy.flags_ |= scoped;
         return copy;
@@ -161,10 +201,27 @@ private:
         return one;
     }
 
-    static constexpr std::uint8_t embedded = 1; ///< the position is an offset, whatever the domain says
-    static constexpr std::uint8_t scoped = 2;   ///< `scope_` and `short_position_` replace `position_`
+    static constexpr std::uint8_t embedded = 1;  ///< the position is an offset, whatever the domain says
+    static constexpr std::uint8_t scoped = 2;    ///< `scope_` and `extra()` replace `position_`
+    static constexpr std::uint8_t has_limit = 4; ///< `extra()` has the limit or, with another flag, both numbers
+    static constexpr std::uint64_t extra_end = std::uint64_t{1} << 40U;
+    static constexpr std::uint64_t packed_limit_end = std::uint64_t{1} << 17U;
 
     [[nodiscard]] constexpr bool has(std::uint8_t flag) const noexcept { return (flags_ & flag) != 0; }
+    [[nodiscard]] constexpr std::uint64_t extra() const noexcept {
+        return std::uint64_t{extra_high_} << 32U | extra_low_;
+    }
+    constexpr void set_extra(std::uint64_t number) noexcept {
+        extra_high_ = static_cast<std::uint8_t>(number >> 32U);
+        extra_low_ = static_cast<std::uint32_t>(number);
+    }
+    /// Moves both numbers into `extra()`, which frees `position_`. Returns false if there are none, or they do not fit.
+    constexpr bool pack_excess() noexcept {
+        auto const both = excess();
+        if (!both || both->limit >= packed_limit_end || both->actual >= extra_end / packed_limit_end) return false;
+        set_extra(both->actual * packed_limit_end + both->limit);
+        return true;
+    }
 
     error_domain const* domain_;
     char const* field_;
@@ -174,7 +231,8 @@ private:
     };
     std::uint16_t value_;
     std::uint8_t flags_ = 0;
-    std::uint32_t short_position_ = 0;
+    std::uint8_t extra_high_ = 0;
+    std::uint32_t extra_low_ = 0;
 };
 
 /// A value or an error. All functions of peerkit that can fail return it.
@@ -198,6 +256,12 @@ template <ErrorEnum E>
 [[nodiscard]] constexpr tl::unexpected<error> fail(E value, std::uint64_t position = 0,
                                                    char const* field = "") noexcept {
     return tl::unexpected<error>{error{value, position, field}};
+}
+/// Returns an `error::over_limit`, which converts to every `result`.
+template <ErrorEnum E>
+[[nodiscard]] constexpr tl::unexpected<error> fail_over_limit(E value, std::uint64_t actual, std::uint64_t limit,
+                                                              char const* field = "") noexcept {
+    return tl::unexpected<error>{error::over_limit(value, actual, limit, field)};
 }
 /// Returns an existing error, which converts to every `result`.
 [[nodiscard]] constexpr tl::unexpected<error> fail(error what) noexcept { return tl::unexpected<error>{what}; }
@@ -274,7 +338,7 @@ struct domain_of<core_error> {
     static constexpr detail::error_row<core_error> rows[]{
         {{}, "unknown core error"},
         {empty, "the text is empty"},
-        {too_long, "the text or list is longer than its limit", count},
+        {too_long, "the text or list is too long", count},
         {bad_character, "a character is not allowed here"},
         {bad_address, "the text is not an IPv4 or IPv6 address"},
         {bad_port, "the port is not a number from 1 to 65535"},

@@ -195,3 +195,32 @@ TEST_CASE("a scope keeps the meaning of the position, and a new position drops t
     CHECK(placed.within("office").detail() == peerkit::error_detail::offset);
     CHECK(placed.within("office").at(7, "hosts").message().ends_with(", at offset 7 (hosts)"));
 }
+
+TEST_CASE("an error about a limit gives the actual value and the limit") {
+    constexpr error alone = error::over_limit(core_error::too_long, 70, 63, "name");
+    CHECK(alone.position() == 70);
+    CHECK(alone.message() == "core: the text or list is too long: 70; the limit is 63 (name)");
+    CHECK(alone.within("static").position() == 70);
+    CHECK(alone.within("static").message() == "core: the text or list is too long: 70; the limit is 63 (static.name)");
+    CHECK(alone.at(9, "peer").position() == 9);
+    CHECK(alone.within("static").at(9, "peer").message() ==
+          "core: the text or list is too long, at offset 9: 70; the limit is 63 (peer)");
+    CHECK(alone.at(9, "peer").within("static").position() == 9);
+    CHECK(error::over_limit(core_error::too_long, 0, 63).numbers() == "; the limit is 63");
+    CHECK(!error{core_error::too_long, 70}.excess());
+}
+
+TEST_CASE("an error never shows a wrong limit, however large its numbers are") {
+    for (unsigned actual_bits = 1; actual_bits < 32; ++actual_bits) {
+        for (unsigned limit_bits = 0; limit_bits < 40; ++limit_bits) {
+            std::uint64_t const actual = std::uint64_t{1} << actual_bits, limit = std::uint64_t{1} << limit_bits;
+            error const alone = error::over_limit(core_error::too_long, actual, limit);
+            REQUIRE(alone.excess());
+            CHECK(alone.within("scope").position() == actual);
+            for (error const& copy : {alone, alone.within("scope"), alone.at(3, "part")}) {
+                auto const both = copy.excess().value_or(peerkit::limit_excess{actual, limit});
+                CHECK((both.actual == actual && both.limit == limit));
+            }
+        }
+    }
+}

@@ -104,7 +104,7 @@ PEERKIT_DECL std::string advice_for(std::string_view value, error const& why) {
     if (of_endpoint && !endpoint::parse(value)) return endpoint_hint(value);
     std::string text{why.sentence()};
     // An offset says little beside the value itself.
-    if (why.detail() != error_detail::offset) text += detail::describe(why.detail(), why.position());
+    if (why.detail() != error_detail::offset || why.excess()) text += why.numbers();
     if (!why.field().empty()) text.append(" (").append(why.field()).append(")");
     return text;
 }
