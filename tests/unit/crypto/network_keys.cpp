@@ -31,6 +31,17 @@ TEST_CASE("of two keys the first is the one that seals, however they are written
     }
 }
 
+TEST_CASE("two key files that are joined give both keys, even if the first lacks its last line end") {
+    std::string const header = "peerkit network key 1\n";
+    for (char const* const between : {"\n", "\r\n", "", "\n\xef\xbb\xbf"}) {
+        CAPTURE(between);
+        auto const keys = network_keys::parse(header + one + between + header + two + "\n");
+        REQUIRE((keys && keys->other));
+        CHECK(keys->first == *network_key::parse(one));
+        CHECK(*keys->other == *network_key::parse(two));
+    }
+}
+
 TEST_CASE("one key is read as it always was, with the same errors") {
     for (std::string const& text : {one, "peerkit network key 1\n" + one + "\n", std::string{}, one.substr(1),
                                     one + " x", std::string{"peerkit identity 1\n"} + one}) {

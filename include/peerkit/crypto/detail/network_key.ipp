@@ -15,7 +15,9 @@ PEERKIT_DECL std::string network_key_advice(error const& why) {
     if (why == crypto_error::bad_key_length) return form + "; found " + std::to_string(why.position()) + " characters";
     if (why == crypto_error::bad_key_text)
         return form + "; character " + std::to_string(why.position() + 1) + " is not a hexadecimal digit";
-    if (why == crypto_error::key_ring_full) return "a node can have at most two network keys";
+    if (why == crypto_error::key_ring_full)
+        return "a node can have at most two network keys" +
+               (why.excess() ? ", not " + std::to_string(why.position()) : "");
     if (why == crypto_error::key_file_malformed) return form + "; this is another kind of key file";
     return std::string{why.sentence()};
 }

@@ -10,12 +10,17 @@ namespace crypto {
 
 PEERKIT_DECL result<network_keys> network_keys::parse(std::string_view text) noexcept {
     std::string_view rest = detail::trim_key_text(text);
-    if (rest.starts_with(detail::network_key_header)) rest.remove_prefix(detail::network_key_header.size());
     std::array<std::string_view, 2> words;
     std::size_t count = 0;
     bool whole = true; // each of them is as long as a key
     for (rest = detail::trim_key_text(rest); !rest.empty(); rest = detail::trim_key_text(rest)) {
-        std::string_view const word = rest.substr(0, rest.find_first_of(" \t\r\n"));
+        rest.remove_prefix(byte_order_mark(rest));
+        if (rest.starts_with(detail::network_key_header)) { // each key has one if the text is two concatenated files
+            rest.remove_prefix(detail::network_key_header.size());
+            continue;
+        }
+        std::string_view const word =
+            rest.substr(0, std::min(rest.find_first_of(" \t\r\n"), rest.find(detail::network_key_header)));
         rest.remove_prefix(word.size());
         if (count < words.size()) words[count] = word;
         ++count;
@@ -27,7 +32,7 @@ PEERKIT_DECL result<network_keys> network_keys::parse(std::string_view text) noe
         if (!one) return fail(one.error());
         return network_keys{std::move(*one), std::nullopt};
     }
-    if (count > 2) return fail(crypto_error::key_ring_full, 0, "network key");
+    if (count > 2) return fail_over_limit(crypto_error::key_ring_full, count, 2, "network keys");
     auto first = network_key::parse(words[0]);
     if (!first) return fail(first.error());
     auto other = network_key::parse(words[1]);
