@@ -72,16 +72,16 @@ namespace detail {
 
 /// Returns the name of a header that makes the request conditional or partial (RFC 9110, 13.1 and 14.5), or null.
 /// Ignoring one would turn a guarded write into a blind one. A read may carry cache validators, because a complete
-/// response is always correct for those.
+/// response is always correct for those, and conditions that a resource without a modification date always meets.
+/// `If-Modified-Since` guards no write (13.1.3).
 /// @param headers pairs of a lower-case name and a value
 template <typename Headers>
 [[nodiscard]] char const* conditional_header(Headers const& headers, bool is_read) noexcept {
     char const* found = nullptr;
     for (auto const& [name, value] : headers) {
-        if (name == "if-match") return "If-Match";
-        if (name == "if-unmodified-since") return "If-Unmodified-Since";
-        if (name == "content-range") return "Content-Range";
-        if (name == "if-modified-since" && !is_read) return "If-Modified-Since";
+        if (name == "if-match" && (!is_read || value != "*")) return "If-Match";
+        if (name == "if-unmodified-since" && !is_read) return "If-Unmodified-Since";
+        if (name == "content-range" && !is_read) return "Content-Range";
         if (name == "if-none-match" && (!is_read || value == "*")) found = "If-None-Match";
     }
     return found;

@@ -16,8 +16,9 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 PEERKIT_DECL void stream_end::read(byte_span into, waiter<std::size_t> caller) {
-    if (reader_.is_pending()) return caller.complete(fail(data_error::operation_pending));
+    // As on a socket, an empty read may overlap another. Asio's TLS stream ends some of its writes with one.
     if (into.empty()) return caller.complete(0);
+    if (reader_.is_pending()) return caller.complete(fail(data_error::operation_pending));
     read_buffer_ = into;
     reader_ = std::move(caller);
     if (can_read()) complete_read();
@@ -26,8 +27,8 @@ PEERKIT_DECL void stream_end::read(byte_span into, waiter<std::size_t> caller) {
 
 PEERKIT_DECL void stream_end::write(byte_view from, waiter<std::size_t> caller) {
     if (is_finishing_) return caller.complete(fail(data_error::stream_closed));
-    if (writer_.is_pending()) return caller.complete(fail(data_error::operation_pending));
     if (from.empty()) return caller.complete(0);
+    if (writer_.is_pending()) return caller.complete(fail(data_error::operation_pending));
     write_buffer_ = from;
     writer_ = std::move(caller);
     if (can_write()) complete_write();

@@ -175,6 +175,7 @@ TEST_CASE("a cancelled read consumes nothing, and a second read is refused") {
         asio::buffer(buffer),
         asio::bind_cancellation_slot(signal.slot(), [&](asio::error_code failure, std::size_t) { outcome = failure; }));
     CHECK(c.run(2, c.apps[2].stream.receive_some(buffer)).error() == data_error::operation_pending);
+    CHECK(c.run(2, c.apps[2].stream.receive_some(peerkit::byte_span{})) == 0U); // as Asio's TLS stream does
     signal.emit(asio::cancellation_type::total);
     c.apps[1].send_and_finish(10);
     c.run_for(1s);

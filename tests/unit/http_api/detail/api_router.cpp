@@ -108,8 +108,7 @@ TEST_CASE("a conditional or partial change is refused before it reaches its rout
     routed r;
     for (std::string const header :
          {"If-None-Match: *", "If-None-Match: \"a\"", "If-Match: *", "If-Match: \"a\"",
-          "If-Match:", "If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT",
-          "If-Modified-Since: Sat, 29 Oct 1994 19:43:31 GMT", "Content-Range: bytes 2-4/5"}) {
+          "If-Match:", "If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT", "Content-Range: bytes 2-4/5"}) {
         for (std::string const method : {"PUT", "DELETE"}) {
             std::string const refused = r.ask(method + " /things/a", header + "\r\n");
             CAPTURE(refused);
@@ -117,6 +116,15 @@ TEST_CASE("a conditional or partial change is refused before it reaches its rout
             CHECK(has(refused, header.substr(0, header.find(':')) + " is not supported"));
         }
     }
+}
+
+TEST_CASE("conditions that RFC 9110 tells a server to ignore are ignored") {
+    routed r;
+    std::string const date = ": Sat, 29 Oct 1994 19:43:31 GMT\r\n";
+    CHECK(r.ask("PUT /things/a", "If-Modified-Since" + date).starts_with("HTTP/1.1 200 "));
+    CHECK(r.ask("GET /things", "If-Unmodified-Since" + date).starts_with("HTTP/1.1 200 "));
+    CHECK(r.ask("GET /things", "If-Match: *\r\n").starts_with("HTTP/1.1 200 "));
+    CHECK(r.ask("GET /things", "Content-Range: bytes 2-4/5\r\n").starts_with("HTTP/1.1 200 "));
 }
 
 TEST_CASE("a read may carry cache validators and a range, but no other condition") {
