@@ -65,6 +65,49 @@ class EventHandlers(NodeCase):
         printed = re.findall(r"entry-changed .*?(key\d+)", node.log.read_text())
         self.assertEqual([e["key"] for e in self.events()], [printed[0], *printed[-256:]])
 
+    def test_messages_displace_no_membership_change_and_each_program_hears_what_was_dropped(self):
+        go_on = self.scratch / "go on"
+        program = self.script(
+            f'''echo "$1 $PEERKIT_EVENT ${{PEERKIT_DROPPED:-0}}" >> {self.seen}\n'''
+            f"while [ -e {self.seen} ] && [ ! -e '{go_on}' ]; do sleep 0.1; done")
+        node = self.start(0, "--on-event", f"message,up,left={program} some",
+                          "--on-event", f"message,lagged={program} aware")
+        self.command(node, "event", "first", "")
+        self.until(lambda: self.seen.read_text().count("message") == 2)
+        other = self.start(1)
+        self.until(lambda: len(node.alive()) == 2)
+        other.process.send_signal(signal.SIGTERM)
+        other.process.wait(timeout=PATIENCE)
+        for _ in range(300):
+            urllib.request.urlopen(f"http://127.0.0.1:{node.api}/events/noise", data=b"x", timeout=PATIENCE).close()
+        go_on.touch()
+        self.until(lambda: self.seen.read_text().count("message") == 2 * 257)
+        rest = [line for line in self.seen.read_text().splitlines() if not line.endswith("message 0")]
+        self.assertEqual(sorted(rest), ["aware lagged 44", "some left 0", "some up 44"])
+
+    def test_a_leave_waits_for_running_programs_as_long_as_their_timeout_allows(self):
+        program = self.script(f"echo started >> {self.seen}; sleep 7; echo finished | tee -a {self.seen}")
+        asker = self.start(0)
+        answering = self.start(1, "--on-query", f"work={program}")
+        handling = self.start(2, "--on-event", f"self-left={program}")
+        self.until(lambda: len(asker.alive()) == 3)
+        words = [PROGRAM, "query", "work", "", "--timeout", "30", "--name", "n1", "--api", f"127.0.0.1:{asker.api}"]
+        with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as query:
+            self.until(lambda: "started" in self.seen.read_text())
+            for node in (answering, handling):
+                node.process.send_signal(signal.SIGTERM)
+            self.assertIn("n1: finished", query.communicate(timeout=PATIENCE)[0])
+        self.assertEqual([node.process.wait(timeout=PATIENCE) for node in (answering, handling)], [0, 0])
+        self.assertEqual(self.seen.read_text().count("finished"), 2)
+
+    def test_a_second_signal_ends_the_wait_for_programs(self):
+        program = self.script(f"echo started >> {self.seen}; exec sleep 600")
+        node = self.start(0, "--on-event", f"self-left={program}", "--event-timeout", "600")
+        node.process.send_signal(signal.SIGTERM)
+        self.until(lambda: "started" in self.seen.read_text())
+        node.process.send_signal(signal.SIGTERM)
+        node.process.wait(timeout=PATIENCE)
+
     def test_a_program_that_hangs_is_killed_and_the_next_event_comes(self):
         program = self.script(f"trap '' TERM; cat >> {self.seen}; while [ -e {self.seen} ]; do sleep 1; done")
         node = self.start(0, "--on-event", f"entry-changed={program}", "--event-timeout", "1")

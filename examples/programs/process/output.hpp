@@ -40,6 +40,9 @@ namespace process {
 /// Standard output or standard error.
 enum class stream : std::uint8_t { out, error };
 
+/// Each lane has its own share of the buffer, so the lines of one never displace those of the other.
+enum class lane : std::uint8_t { ordinary, membership };
+
 namespace detail {
 
 #if defined(_WIN32)
@@ -113,20 +116,23 @@ class line_queue {
 public:
     using note_maker = std::function<std::string(stream, std::string const& sentence)>;
 
-    explicit line_queue(std::size_t most, note_maker note) : most_{most}, note_{std::move(note)} {}
+    /// @param most the bytes that may wait, by `lane`
+    line_queue(std::array<std::size_t, 2> most, note_maker note) : most_{most}, note_{std::move(note)} {}
 
-    void put(stream to, std::string text) {
+    void put(stream to, std::string text, lane in = lane::ordinary) {
         std::lock_guard const held{mutex_};
         place& there = places_[static_cast<std::size_t>(to)];
         if (there.closed) return;
         // Once lines are dropped, half of the room has to be free again: one gap instead of many.
-        std::size_t const room = there.dropped != 0 ? most_ / 2 : most_;
-        if (!waiting_.empty() && bytes_ + text.size() > room) {
+        auto const index = static_cast<std::size_t>(in);
+        std::size_t const room = there.is_dropping[index] ? most_[index] / 2 : most_[index];
+        there.is_dropping[index] = bytes_[index] != 0 && bytes_[index] + text.size() > room;
+        if (there.is_dropping[index]) {
             ++there.dropped;
             return;
         }
-        if (there.dropped != 0) push_note(to);
-        push({to, std::move(text), 1});
+        if (there.dropped != 0) push_note(to, in);
+        push({to, std::move(text), 1, in});
         changed_.notify_all();
     }
     /// Waits until all is written, or until this time.
@@ -162,11 +168,11 @@ public:
                 there.closed = true;
             else if (failed != 0)
                 there.dropped += next.stands_for;
-            bytes_ -= next.text.size();
+            bytes_[static_cast<std::size_t>(next.in)] -= next.text.size();
             waiting_.pop_front();
             if (failed == 0 && waiting_.empty()) {
                 for (stream const one : {stream::out, stream::error})
-                    if (places_[static_cast<std::size_t>(one)].dropped != 0) push_note(one);
+                    if (places_[static_cast<std::size_t>(one)].dropped != 0) push_note(one, lane::ordinary);
             }
             changed_.notify_all();
         }
@@ -177,27 +183,29 @@ private:
         stream to;
         std::string text;
         std::uint64_t stands_for; ///< lines that are lost with it
+        lane in;
     };
     struct place {
         std::uint64_t dropped = 0;
+        std::array<bool, 2> is_dropping{}; ///< by `lane`
         bool closed = false;
     };
 
     void push(line one) {
-        bytes_ += one.text.size();
+        bytes_[static_cast<std::size_t>(one.in)] += one.text.size();
         waiting_.push_back(std::move(one));
     }
-    void push_note(stream to) {
+    void push_note(stream to, lane in) {
         std::uint64_t const count = std::exchange(places_[static_cast<std::size_t>(to)].dropped, 0);
-        push({to, note_(to, "lines dropped here because the reader fell behind: " + std::to_string(count)), count});
+        push({to, note_(to, "lines dropped here because the reader fell behind: " + std::to_string(count)), count, in});
     }
 
-    std::size_t most_;
+    std::array<std::size_t, 2> most_;
     note_maker note_;
     std::mutex mutex_;
     std::condition_variable changed_;
     std::deque<line> waiting_;
-    std::size_t bytes_ = 0;
+    std::array<std::size_t, 2> bytes_{};
     std::array<place, 2> places_{};
     bool ending_ = false;
 };
@@ -215,6 +223,8 @@ public:
     using note_maker = detail::line_queue::note_maker;
 
     static constexpr std::size_t most_waiting = std::size_t{1} << 20U;
+    /// The same for `lane::membership`: several lines for each member of the largest cluster.
+    static constexpr std::size_t max_membership_bytes = std::size_t{16} << 20U;
     /// How long the destructor waits until everything is written.
     static constexpr std::chrono::seconds patience{2};
 
@@ -234,8 +244,8 @@ public:
     }
 
     /// Prints a line. Parts of it may be text of others.
-    void put(stream to, std::string_view text) const {
-        queue(to).put(to, peerkit::printable(text) + "\n");
+    void put(stream to, std::string_view text, lane in = lane::ordinary) const {
+        queue(to).put(to, peerkit::printable(text) + "\n", in);
         stream const other = to == stream::out ? stream::error : stream::out;
         if (&queue(to) == &queue(other) || !queue(to).closed(to)) return;
         std::call_once(told_[static_cast<std::size_t>(to)], [&] {
@@ -257,7 +267,8 @@ private:
     using queue_pointer = std::shared_ptr<detail::line_queue>;
 
     static queue_pointer start(note_maker note) {
-        auto made = std::make_shared<detail::line_queue>(most_waiting, std::move(note));
+        auto made =
+            std::make_shared<detail::line_queue>(std::array{most_waiting, max_membership_bytes}, std::move(note));
         if (int const failed = peerkit::net::run_detached([made] { made->write_all(); }); failed != 0)
             throw std::system_error{failed, std::generic_category(), "cannot start a thread"};
         return made;

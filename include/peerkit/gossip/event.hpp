@@ -86,6 +86,13 @@ enum class cause : std::uint8_t {
 /// Number of values of `event_kind`.
 inline constexpr std::size_t event_kind_count = static_cast<std::size_t>(event_kind::member_restarted) + 1;
 
+/// Returns whether events of this kind change the member list or this node's place in it. No other event displaces
+/// them from a queue.
+[[nodiscard]] constexpr bool is_membership_change(event_kind kind) noexcept {
+    return kind <= event_kind::member_removed || kind == event_kind::member_restarted ||
+           kind == event_kind::self_left || kind == event_kind::joined || kind == event_kind::isolated;
+}
+
 /// Returns a short name of the kind, such as "up", "dead" or "join-failed".
 [[nodiscard]] constexpr std::string_view to_string(event_kind kind) noexcept {
     switch (kind) {

@@ -268,8 +268,7 @@ public:
         call([](Node& n) { n.stop(); });
     }
 
-    /// Sets the handler that `poll` calls for every event. Up to 1,024 events are queued; beyond that, the oldest are
-    /// dropped and a `lagged` event says how many.
+    /// Sets the handler that `poll` calls for every event. Events are queued as for `node_base::events`.
     void on_event(event_handler handler) { runner_->on_event(std::move(handler)); }
     /// @cond
     template <detail::NotPlainHandler<gossip::event const&> Handler>

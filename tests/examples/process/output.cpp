@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstddef>
@@ -114,6 +115,22 @@ TEST_CASE("lines wait for their reader, further ones are dropped, and their numb
     for (std::size_t i = 0; i + 2 < lines.size(); ++i) REQUIRE(lines[i] == numbered(i, i % 7 == 0 ? 20000 : 300));
     CHECK(lines[lines.size() - 2] ==
           "note: lines dropped here because the reader fell behind: " + std::to_string(2002 + more - lines.size()));
+}
+
+TEST_CASE("other lines do not displace those about the membership") {
+    captured pipe{{STDOUT_FILENO}};
+    output const out{note};
+    for (std::size_t i = 0; i < 10'000; ++i) {
+        out.put(stream::out, numbered(i, 2000));
+        out.put(stream::out, "up " + numbered(i, 300), process::lane::membership);
+    }
+    std::string text;
+    for (std::string const last = "up " + numbered(9999, 300);
+         text.find(last, text.size() - std::min<std::size_t>(text.size(), 70'000)) == text.npos;)
+        text += pipe.read_some();
+    CHECK(std::ranges::count_if(lines_of(text), [](std::string const& line) { return line.starts_with("up "); }) ==
+          10'000);
+    CHECK(text.find("note: lines dropped") != text.npos);
 }
 
 TEST_CASE("a program whose output is not read ends, and leaves no part of a line behind") {

@@ -67,7 +67,8 @@ int print_explanation(member_choice const& which) {
 
 int monitor_events(monitor_request const& which) {
     simdjson::dom::parser parser;
-    std::string name; // of the event whose data comes next
+    std::string name;     // of the event whose data comes next
+    bool is_first = true; // a gap before the first event is only the end of the node's history
     follow(which.api, "GET", "/events", {}, {}, [&](std::string_view line) {
         constexpr std::string_view event = "event: ", data = "data: ";
         if (line.starts_with(event)) name = line.substr(event.size());
@@ -76,8 +77,11 @@ int monitor_events(monitor_request const& which) {
         element what;
         if (parser.parse(text).get(what) != simdjson::SUCCESS) return;
         std::string const kind = name == "event" ? text_of(what, "event") : name;
-        if (!which.kinds.empty() && std::find(which.kinds.begin(), which.kinds.end(), kind) == which.kinds.end())
+        bool const is_gap = name == "event" && !std::exchange(is_first, false) && kind == "lagged";
+        if (!which.kinds.empty() && std::find(which.kinds.begin(), which.kinds.end(), kind) == which.kinds.end()) {
+            if (is_gap) std::fprintf(stderr, "%s\n", on_one_line(line_of(name, what)).c_str());
             return;
+        }
         if (which.json) return put_data(text);
         put_line(text_of(what, "time") + "  " + on_one_line(line_of(name, what)));
     });

@@ -58,7 +58,9 @@ std::string reporter::event_line(gossip::event const& what) const {
 void reporter::event(net::node_base const& of, gossip::event const& what) {
     events_.follow(of, what);
     if (only_changes_ && !news_.is_news(what)) return;
-    say(format_ == output_format::json ? event_line(what) : net::wall_time() + "  " + events_.text(what));
+    output_.put(process::stream::out,
+                format_ == output_format::json ? event_line(what) : net::wall_time() + "  " + events_.text(what),
+                gossip::is_membership_change(what.kind) ? process::lane::membership : process::lane::ordinary);
 }
 
 std::string message_line(message_text const& what) {

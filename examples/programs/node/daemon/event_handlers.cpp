@@ -14,11 +14,16 @@ namespace node_program {
 
 using namespace peerkit;
 
-event_handlers::event_handlers(asio::any_io_executor const& executor, event_settings const& settings,
-                               reporter const& log)
-    : log_{log}, runner_{std::make_shared<program_runner>(executor, settings.timeout, "--on-event", log)},
-      ending_{executor} {
-    for (event_program const& one : settings.programs) handlers_.push_back(std::make_shared<handler>(handler{one}));
+event_handlers::event_handlers(asio::any_io_executor const& executor, run_settings const& settings, reporter const& log)
+    : log_{log}, timeout_{settings.events.timeout},
+      runner_{std::make_shared<program_runner>(executor, timeout_, "--on-event", log)} {
+    auto const capacity = net::detail::event_capacity::for_members(settings.timing.tunables.max_members, most_waiting);
+    for (event_program const& one : settings.events.programs)
+        handlers_.push_back(std::make_shared<handler>(handler{one, decltype(handler::waiting){capacity}}));
+}
+
+bool event_handlers::handler::takes(gossip::event_kind kind) const {
+    return (program.kinds.empty() && !program.messages) || std::ranges::count(program.kinds, kind) != 0;
 }
 
 net::child_input event_handlers::input_for(gossip::event const& what) const {
@@ -36,9 +41,7 @@ net::child_input event_handlers::input_for(gossip::event const& what) const {
 
 void event_handlers::take(gossip::event const& what) {
     for (auto const& one : handlers_) {
-        auto const& [kinds, messages, argv] = one->program;
-        bool const everything = kinds.empty() && !messages;
-        if (everything || std::find(kinds.begin(), kinds.end(), what.kind) != kinds.end()) add(one, input_for(what));
+        if (one->takes(what.kind)) add(one, input_for(what), gossip::is_membership_change(what.kind));
     }
 }
 
@@ -49,17 +52,13 @@ void event_handlers::take(message_text const& what) {
         set_variable(input, "PEERKIT_EVENT", "message");
         set_variable(input, "PEERKIT_TOPIC", what.topic);
         set_variable(input, "PEERKIT_NAME", what.from);
-        add(one, std::move(input));
+        add(one, std::move(input), false);
     }
 }
 
-void event_handlers::add(std::shared_ptr<handler> const& one, net::child_input input) {
+void event_handlers::add(std::shared_ptr<handler> const& one, net::child_input input, bool is_membership) {
     if (runner_->stopped()) return;
-    one->waiting.push_back(std::move(input));
-    if (one->waiting.size() > most_waiting) {
-        one->waiting.pop_front();
-        ++one->dropped;
-    }
+    one->waiting.push(std::move(input), is_membership);
     if (std::exchange(one->busy, true)) return;
     ++busy_;
     asio::co_spawn(runner_->executor(), work(one), [](std::exception_ptr e) {
@@ -67,26 +66,34 @@ void event_handlers::add(std::shared_ptr<handler> const& one, net::child_input i
     });
 }
 
-void event_handlers::finish(std::chrono::milliseconds patience) {
-    if (busy_ == 0) return;
-    ending_.expires_after(patience);
-    ending_.async_wait([runner = runner_](asio::error_code ec) {
-        if (!ec) runner->stop();
-    });
+void event_handlers::finish(std::function<void()> on_finished) {
+    if (busy_ == 0) return on_finished();
+    last_start_ = clock::now() + timeout_;
+    on_finished_ = std::move(on_finished);
+}
+
+net::child_input event_handlers::next_input(handler& one) const {
+    std::size_t const dropped = one.waiting.take_dropped();
+    if (dropped == 0) return one.waiting.pop();
+    log_.log(log_level::warning, "--on-event: " + one.program.argv.front() + " is too slow: dropped the oldest " +
+                                     std::to_string(dropped) + " queued events");
+    // A program that lists other kinds could act on any run as if it were for one of those.
+    net::child_input input =
+        one.takes(gossip::event_kind::lagged) ? input_for(net::detail::lagged_event(dropped)) : one.waiting.pop();
+    set_variable(input, "PEERKIT_DROPPED", std::to_string(dropped));
+    return input;
 }
 
 asio::awaitable<void> event_handlers::work(std::shared_ptr<handler> one) {
-    while (!one->waiting.empty() && !runner_->stopped()) {
-        if (std::size_t const dropped = std::exchange(one->dropped, 0); dropped != 0)
-            log_.log(log_level::warning, "--on-event: " + one->program.argv.front() +
-                                             " is too slow: dropped the oldest " + std::to_string(dropped) +
-                                             " queued events");
-        net::child_input next = std::move(one->waiting.front());
-        one->waiting.pop_front();
-        (void)co_await runner_->run(one->program.argv, std::move(next));
+    while (!one->waiting.empty() && !runner_->stopped() && clock::now() < last_start_)
+        (void)co_await runner_->run(one->program.argv, next_input(*one));
+    if (!one->waiting.empty()) {
+        log_.log(log_level::warning,
+                 "--on-event: the node has stopped before " + one->program.argv.front() + " could handle " +
+                     std::to_string(one->waiting.size() + one->waiting.dropped()) + " queued events");
     }
     one->busy = false;
-    if (--busy_ == 0) ending_.cancel();
+    if (--busy_ == 0 && on_finished_) std::exchange(on_finished_, nullptr)();
 }
 
 } // namespace node_program

@@ -18,7 +18,7 @@ using namespace peerkit;
 void query_programs::answer(net::node_base& node, gossip::incoming const& m, std::string const& from) {
     auto const one =
         std::find_if(programs_.begin(), programs_.end(), [&](query_program const& p) { return p.topic == m.topic(); });
-    if (one == programs_.end() || running_ == most_running || runner_->stopped())
+    if (one == programs_.end() || running_ == most_running || is_finishing_ || runner_->stopped())
         return void(node.decline(m.what.request));
     net::child_input input{std::string{m.text()}, {}};
     set_variable(input, "PEERKIT_EVENT", "query");
@@ -37,6 +37,13 @@ asio::awaitable<void> query_programs::run(net::node_base& node, gossip::request_
     auto const said = co_await runner_->run(std::move(argv), std::move(input));
     --running_;
     if (!said || !node.respond(to, as_bytes(*said))) (void)node.report_failure(to);
+    if (running_ == 0 && on_finished_ && !runner_->stopped()) std::exchange(on_finished_, nullptr)();
+}
+
+void query_programs::finish(std::function<void()> on_finished) {
+    is_finishing_ = true;
+    if (running_ == 0) return on_finished();
+    on_finished_ = std::move(on_finished);
 }
 
 } // namespace node_program

@@ -16,6 +16,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -34,7 +35,9 @@ public:
 
     /// Answers a request of another member, now or later. @param from its name
     void answer(peerkit::net::node_base& node, peerkit::gossip::incoming const& m, std::string const& from);
-    /// The node has ended.
+    /// Declines all further queries. Calls `on_finished` when the running programs have ended, which may be at once.
+    void finish(std::function<void()> on_finished);
+    /// Kills what runs.
     void stop() { runner_->stop(); }
 
 private:
@@ -44,6 +47,8 @@ private:
     std::vector<query_program> programs_;
     std::shared_ptr<program_runner> runner_;
     std::size_t running_ = 0;
+    bool is_finishing_ = false;
+    std::function<void()> on_finished_;
 };
 
 } // namespace node_program

@@ -14,7 +14,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-[[nodiscard]] constexpr bool is_membership_change(gossip::event_kind kind) noexcept {
+[[nodiscard]] constexpr bool is_about_member(gossip::event_kind kind) noexcept {
     using enum gossip::event_kind;
     return kind == member_up || kind == member_updated || kind == member_suspected || kind == member_refuted ||
            kind == member_dead || kind == member_left || kind == member_removed || kind == member_restarted;
@@ -63,7 +63,7 @@ PEERKIT_DECL bool group::on_event(gossip::event const& event) {
         if (is_group_entry) erase_stale_entries();
         return false;
     }
-    bool const has_changed = (is_group_entry || is_membership_change(event.kind)) && refresh(event.subject);
+    bool const has_changed = (is_group_entry || is_about_member(event.kind)) && refresh(event.subject);
     if (has_changed && router_) router_->on_member_changed(event.subject);
     return has_changed;
 }

@@ -28,10 +28,11 @@ enum class event_audience : std::uint8_t {
 
 /// Sends each event to all clients, in the format that browsers read with `EventSource`. A client that reconnects names
 /// the event that it received last, and gets the later ones that are still kept. Each event is written once for all
-/// clients. A client that reads too slowly is disconnected.
+/// clients. A client that reads too slowly is disconnected. Membership changes have a history of their own.
 class event_followers {
 public:
     static constexpr std::size_t most_kept = 256;
+    static constexpr std::size_t max_kept_membership_changes = 1024;
 
     /// @param run distinguishes the events of this process from those of an earlier one
     event_followers(std::size_t most, std::uint64_t run) noexcept : most_{most}, run_{run} {}
@@ -43,7 +44,8 @@ public:
     PEERKIT_DECL void add(http_responder to, std::string_view last_seen, std::string_view hidden = {});
     /// Sends an event, and keeps it for clients that come later.
     /// @param data one line
-    PEERKIT_DECL void publish(std::string_view kind, std::string_view data, event_audience to);
+    PEERKIT_DECL void publish(std::string_view kind, std::string_view data, event_audience to,
+                              bool is_membership_change = false);
     /// Sends an event to all clients that follow now.
     void publish_now(std::string_view kind, std::string_view data) {
         if (!open_.empty()) send(std::make_shared<std::string const>(text_of(kind, data)), event_audience::all);
@@ -70,8 +72,10 @@ private:
     }
     /// Returns the number of the event with this id, or none if this run has not sent it.
     [[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> number_of(std::string_view id) const;
-    /// Returns the `lagged` event for a client that has seen the events up to `seen`.
-    [[nodiscard]] PEERKIT_DECL std::string gap_after(std::optional<std::uint64_t> seen) const;
+    /// Returns the kept events after the one numbered `seen`, in order.
+    [[nodiscard]] PEERKIT_DECL std::vector<kept_event> kept_after(std::uint64_t seen) const;
+    /// Returns the `lagged` event for a client that has missed `count` events, or an unknown number.
+    [[nodiscard]] PEERKIT_DECL static std::string lagged_text(std::optional<std::uint64_t> count);
     PEERKIT_DECL void send(http_stream::piece const& what, event_audience to);
 
     std::size_t most_;
@@ -79,7 +83,7 @@ private:
     std::uint64_t number_ = 0;
     std::uint64_t last_dropped_ = 0;         ///< the newest event that is no longer kept
     std::uint64_t last_dropped_for_all_ = 0; ///< the same among those for `event_audience::all`
-    std::deque<kept_event> kept_;
+    std::deque<kept_event> membership_changes_, other_events_;
     std::vector<follower> open_;
 };
 

@@ -8,6 +8,9 @@
 #include <peerkit/http_api/detail/event_followers.hpp>
 #include <peerkit/http_api/detail/event_writer.hpp>
 
+#include <algorithm>
+#include <iterator>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
@@ -18,29 +21,46 @@ PEERKIT_DECL void event_followers::add(http_responder to, std::string_view last_
             api_error(503, "too many event streams (the limit is " + std::to_string(most_) + "); close one"));
         return;
     }
-    std::optional<std::uint64_t> const seen = number_of(last_seen);
+    std::optional<std::uint64_t> const seen = last_seen.empty() ? 0 : number_of(last_seen);
+    std::vector<kept_event> const kept = kept_after(seen.value_or(0));
     std::string begin = "retry: 1000\n\n";
     if (!hidden.empty()) begin += text_of("hidden", hidden);
-    bool const has_gap = seen ? *seen < (hidden.empty() ? last_dropped_ : last_dropped_for_all_) : !last_seen.empty();
-    if (has_gap) begin += gap_after(seen);
+    if (!seen || *seen < (hidden.empty() ? last_dropped_ : last_dropped_for_all_)) {
+        // With an id of its own, the gap is reported once even if the client reconnects right after it.
+        begin += id_line(kept.empty() ? number_ : kept.front().number - 1);
+        begin += lagged_text(seen ? std::optional{number_ - *seen - kept.size()} : std::nullopt);
+    }
     std::vector<http_stream::piece> missed;
-    for (kept_event const& one : kept_) {
-        if (one.number > seen.value_or(0) && (hidden.empty() || one.to == event_audience::all))
-            missed.push_back(one.text);
+    for (kept_event const& event : kept) {
+        if (hidden.empty() || event.to == event_audience::all) missed.push_back(event.text);
     }
     http_response head{200, "text/event-stream", {{"Cache-Control", "no-store"}}, std::move(begin)};
     open_.push_back({to.stream(std::move(head), std::move(missed)), hidden.empty()});
 }
 
-PEERKIT_DECL void event_followers::publish(std::string_view kind, std::string_view data, event_audience to) {
+PEERKIT_DECL void event_followers::publish(std::string_view kind, std::string_view data, event_audience to,
+                                           bool is_membership_change) {
     auto const piece = std::make_shared<std::string const>(id_line(++number_) + text_of(kind, data));
-    if (kept_.size() == most_kept) {
-        last_dropped_ = kept_.front().number;
-        if (kept_.front().to == event_audience::all) last_dropped_for_all_ = last_dropped_;
-        kept_.pop_front();
+    std::deque<kept_event>& history = is_membership_change ? membership_changes_ : other_events_;
+    if (history.size() == (is_membership_change ? max_kept_membership_changes : most_kept)) {
+        kept_event const& oldest = history.front();
+        last_dropped_ = std::max(last_dropped_, oldest.number);
+        if (oldest.to == event_audience::all) last_dropped_for_all_ = std::max(last_dropped_for_all_, oldest.number);
+        history.pop_front();
     }
-    kept_.push_back({number_, piece, to});
+    history.push_back({number_, piece, to});
     send(piece, to);
+}
+
+PEERKIT_DECL std::vector<event_followers::kept_event> event_followers::kept_after(std::uint64_t seen) const {
+    auto const unseen = [seen](std::deque<kept_event> const& history) {
+        return std::ranges::upper_bound(history, seen, {}, &kept_event::number);
+    };
+    std::vector<kept_event> kept;
+    std::merge(unseen(membership_changes_), membership_changes_.end(), unseen(other_events_), other_events_.end(),
+               std::back_inserter(kept),
+               [](kept_event const& left, kept_event const& right) { return left.number < right.number; });
+    return kept;
 }
 
 PEERKIT_DECL std::optional<std::uint64_t> event_followers::number_of(std::string_view id) const {
@@ -51,17 +71,14 @@ PEERKIT_DECL std::optional<std::uint64_t> event_followers::number_of(std::string
     return *number;
 }
 
-PEERKIT_DECL std::string event_followers::gap_after(std::optional<std::uint64_t> seen) const {
+PEERKIT_DECL std::string event_followers::lagged_text(std::optional<std::uint64_t> count) {
     json_writer out;
     out.open('{').field("time", wall_time()).field("event", "lagged");
-    if (seen) {
-        std::uint64_t const count = last_dropped_ - *seen;
-        out.field("count", count).field("text", "lagged  events missed while disconnected: " + std::to_string(count));
-    } else {
+    if (count)
+        out.field("count", *count).field("text", "lagged  events that are no longer kept: " + std::to_string(*count));
+    else
         out.field("text", "lagged  events may have been missed: the node has restarted, or the id is not its own");
-    }
-    // With an id of its own, the gap is reported once even if the client reconnects right after it.
-    return id_line(last_dropped_) + text_of("event", std::move(out.close('}')).text());
+    return text_of("event", std::move(out.close('}')).text());
 }
 
 PEERKIT_DECL void event_followers::send(http_stream::piece const& what, event_audience to) {

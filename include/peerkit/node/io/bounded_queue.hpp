@@ -5,12 +5,10 @@
 
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/strategy.hpp>
-#include <peerkit/gossip/event.hpp>
 #include <peerkit/io/error.hpp>
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <deque>
 #include <optional>
 #include <string>
@@ -53,12 +51,6 @@ private:
     std::deque<Item> items_;
     std::size_t dropped_ = 0;
 };
-
-/// Returns the event that stands in for those that a slow consumer has missed.
-[[nodiscard]] inline gossip::event lagged_event(std::size_t dropped) {
-    return {.kind = gossip::event_kind::lagged,
-            .count = static_cast<std::uint32_t>(std::min<std::size_t>(dropped, UINT32_MAX))};
-}
 
 /// Returns the warning that stands in for the calls that a slow handler has missed.
 [[nodiscard]] inline discovery::notice slow_handler_warning(std::string const& name, std::size_t dropped) {

@@ -53,7 +53,8 @@ PEERKIT_DECL void event_dispatcher::close_feeds() {
 }
 
 PEERKIT_DECL event_subscription event_dispatcher::subscribe(std::size_t capacity) {
-    auto const queue = std::make_shared<event_channel>(context_.executor(), capacity);
+    auto const queue = std::make_shared<event_channel>(
+        context_.executor(), event_capacity::for_members(context_.tunables().max_members, capacity));
     if (context_.stopped())
         queue->close();
     else

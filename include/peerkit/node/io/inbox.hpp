@@ -16,6 +16,7 @@
 #include <peerkit/io/error.hpp>
 #include <peerkit/net/message.hpp>
 #include <peerkit/node/io/bounded_queue.hpp>
+#include <peerkit/node/io/event_queue.hpp>
 #include <peerkit/sys/descriptor.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -65,7 +66,7 @@ private:
 /// safe.
 class inbox : public std::enable_shared_from_this<inbox> {
 public:
-    /// The limit for each of the three kinds: events, notices and messages.
+    /// The limit for notices, and that for messages.
     static constexpr std::size_t capacity = 1024;
 
     /// Like an Asio strand: its calls run in order and on one thread at a time, however many threads poll.
@@ -85,6 +86,8 @@ public:
     /// Readable while there is work to poll. Invalid if the process had run out of descriptors.
     [[nodiscard]] sys::descriptor descriptor() const noexcept { return ready_flag_.get(); }
 
+    /// Call it before the first event.
+    PEERKIT_DECL void set_event_capacity(event_capacity limits);
     PEERKIT_DECL void push(gossip::event const& event);
     PEERKIT_DECL void push(discovery::notice const& notice);
     /// Sets the handler that `poll` calls for notices. Without one they stay queued, and do not count as work.
@@ -154,7 +157,7 @@ private:
     std::mutex mutex_;
     std::condition_variable work_arrived_, strand_released_;
     strand event_order_; ///< also for notices
-    bounded_queue<gossip::event> events_{capacity, lagged_event};
+    event_queue events_;
     std::deque<queued_call> calls_;
     std::uint32_t dropped_messages_ = 0; ///< since the last `lagged` event
     bounded_queue<discovery::notice> notices_{capacity, lagged_notice};

@@ -71,6 +71,11 @@ void inbox::run(std::unique_lock<std::mutex>& locked, strand* order, Call const&
 PEERKIT_DECL inbox::inbox() = default;
 PEERKIT_DECL inbox::~inbox() = default;
 
+PEERKIT_DECL void inbox::set_event_capacity(event_capacity limits) {
+    std::lock_guard const locked{mutex_};
+    events_ = event_queue{limits};
+}
+
 PEERKIT_DECL void inbox::push(gossip::event const& event) {
     std::lock_guard const locked{mutex_};
     events_.push(event);

@@ -183,6 +183,7 @@ PEERKIT_DECL void node_runner::run_loop() {
 
 PEERKIT_DECL void node_runner::start_collecting() {
     if (events_) return;
+    inbox_->set_event_capacity(event_capacity::for_members(node_->logic().engine().numbers().max_members));
     events_ = node_->add_event_handler([this](gossip::event const& event) { inbox_->push(event); });
 }
 

@@ -8,7 +8,7 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/io/cancellation.hpp>
 #include <peerkit/io/error.hpp>
-#include <peerkit/node/io/bounded_queue.hpp>
+#include <peerkit/node/io/event_queue.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -16,7 +16,6 @@
 #include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
 
-#include <cstddef>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -28,8 +27,8 @@ namespace net {
 /// takes no event, so a cancelled consumer loses none. Call `push`, `close` and `wait` on the node's executor.
 class event_channel {
 public:
-    event_channel(asio::any_io_executor const& executor, std::size_t capacity)
-        : executor_{executor}, timer_{executor}, queue_{capacity, detail::lagged_event} {}
+    event_channel(asio::any_io_executor const& executor, detail::event_capacity capacity)
+        : executor_{executor}, timer_{executor}, queue_{capacity} {}
 
     void push(gossip::event const& event) {
         std::scoped_lock const lock{mutex_};
@@ -63,7 +62,7 @@ private:
     asio::any_io_executor executor_;
     node_timer timer_;
     mutable std::mutex mutex_; ///< guards the next two
-    detail::bounded_queue<gossip::event> queue_;
+    detail::event_queue queue_;
     bool closed_ = false;
 };
 

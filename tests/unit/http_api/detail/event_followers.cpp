@@ -93,7 +93,21 @@ TEST_CASE("a client that comes back too late is told once how many events it has
     CHECK(replay.find("lagged") < replay.find("id: 7-11\n"));
     CHECK(f.replay("/", "7-9").find("\"count\":1,") != std::string::npos);
     CHECK(f.replay("/", "7-10").find("lagged") == std::string::npos);
-    CHECK(f.replay("/", "").find("lagged") == std::string::npos);
+    CHECK(f.replay("/", "").find("\"count\":10,") != std::string::npos);
+}
+
+TEST_CASE("messages do not push membership changes out of the history") {
+    followed f;
+    f.events.publish("event", "dead", event_audience::all, true);
+    for (std::size_t i = 0; i < event_followers::most_kept + 10; ++i)
+        f.events.publish("message", "noise", event_audience::readers);
+    f.events.publish("event", "up", event_audience::all, true);
+    std::string const replay = f.replay("/", "");
+    CHECK(replay.find("id: 7-0\nevent: event\n") < replay.find("\"event\":\"lagged\",\"count\":10,"));
+    CHECK(replay.find("lagged") < replay.find("id: 7-1\nevent: event\ndata: dead\n"));
+    CHECK(replay.find("data: dead") < replay.find("data: noise"));
+    CHECK(replay.rfind("data: noise") < replay.find("data: up\n"));
+    CHECK(replay.find("data: up\n") != std::string::npos);
 }
 
 TEST_CASE("dropped events that a client may not read are no gap for it") {

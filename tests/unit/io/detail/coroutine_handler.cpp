@@ -173,8 +173,17 @@ TEST_CASE_FIXTURE(suspended_handlers, "a slow coroutine event handler learns how
         return e.kind == event_kind::lagged ? std::to_string(e.count) : std::string{};
     };
     auto const listener = a.add_event_handler(recorder(describe));
-    for (int i = 0; i < 1030; ++i) (*listener)({.kind = event_kind::member_up});
+    for (int i = 0; i < 1030; ++i) (*listener)({.kind = event_kind::entry_changed});
     CHECK(std::stoi(release(1025).front()) >= 6);
+}
+
+TEST_CASE_FIXTURE(suspended_handlers, "a slow coroutine event handler hears of 10,000 joins among other events") {
+    auto const listener = a.add_event_handler(recorder([](event const& e) { return std::string{to_string(e.kind)}; }));
+    for (int i = 0; i < 10'000; ++i) {
+        (*listener)({.kind = event_kind::member_up});
+        (*listener)({.kind = event_kind::entry_changed});
+    }
+    CHECK(std::ranges::count(release(11'025), "up") == 10'000);
 }
 
 TEST_CASE_FIXTURE(suspended_handlers, "a coroutine event handler gets the same events as a plain one") {

@@ -2,6 +2,8 @@
 // Tests of events that wait.
 #include <peerkit/node/io/bounded_queue.hpp>
 
+#include <peerkit/node/io/event_queue.hpp>
+
 #include <doctest/doctest.h>
 
 using peerkit::gossip::event;
