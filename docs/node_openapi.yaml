@@ -848,6 +848,9 @@ components:
         incarnation: { type: integer, format: int64 }
         endpoint: { type: string }
         revoked: { type: boolean }
+        replaced_by:
+          description: The id of a later member with the name and address of this suspected or dead one.
+          type: string
         impairment:
           description: Why a live member is unreliable; absent if it is stable.
           enum: [stalling, lossy, flapping]
@@ -1094,6 +1097,7 @@ components:
         suspect: { type: integer, format: int64 }
         dead: { type: integer, format: int64 }
         left: { type: integer, format: int64 }
+        replaced: { type: integer, format: int64 }
         bytes_sent: { type: integer, format: int64 }
         bytes_received: { type: integer, format: int64 }
         probes: { type: integer, format: int64 }

@@ -8,6 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/impairment.hpp>
 #include <peerkit/gossip/member_state.hpp>
 #include <peerkit/gossip/members/round_trip.hpp>
 #include <peerkit/gossip/path.hpp>
@@ -73,6 +74,7 @@ struct explanation {
     bool revoked = false;                 ///< it is `left` because its identity was revoked
     member_path path{};                   ///< how this node reaches it now
     witness relay{};                      ///< the relay of `path` with its name
+    gossip::impairment impairment{};      ///< why it is unreliable, if it says so
 };
 
 namespace detail {

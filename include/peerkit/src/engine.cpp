@@ -47,6 +47,7 @@
 #include <peerkit/gossip/detail/outbox.ipp>
 #include <peerkit/gossip/detail/output_digest.ipp>
 #include <peerkit/gossip/detail/policy_recorder.ipp>
+#include <peerkit/gossip/detail/replaced_members.ipp>
 #include <peerkit/gossip/detail/signature_checker.ipp>
 #include <peerkit/gossip/detail/upcalls.ipp>
 #include <peerkit/gossip/detection/accusation.ipp>

@@ -21,6 +21,10 @@ using simdjson::dom::element;
 
 constexpr std::size_t min_id_digits = 4;
 
+bool is_hexadecimal(std::string const& text) {
+    return text.size() <= 2 * peerkit::node_id::size && text.find_first_not_of("0123456789abcdefABCDEF") == text.npos;
+}
+
 /// Where the API of a member is: its own address, with the port that it announces.
 std::string api_of(element const& member) {
     auto const port = number_of(member, "api_port");
@@ -69,6 +73,7 @@ known_member member_of(element const& member) {
     known_member made{
         text_of(member, "id"),          text_of(member, "name"),          text_of(member, "state"), api_of(member), {},
         field_of<bool>(member, "self"), field_of<bool>(member, "revoked")};
+    made.replaced = !text_of(member, "replaced_by").empty();
     std::uint64_t microseconds = 0;
     if (member["round_trip_us"].get(microseconds) == simdjson::SUCCESS) made.round_trip_us = microseconds;
     return made;
@@ -85,9 +90,8 @@ std::vector<known_member> members_called(api_target const& api, std::string cons
     std::vector<known_member> found;
     if (peerkit::check_name(text, peerkit::limits::name, "name"))
         found = known_members(api, {{"name", text}, {"departed", "yes"}});
-    bool const may_be_id = text.size() >= min_id_digits && text.size() <= 2 * peerkit::node_id::size &&
-                           text.find_first_not_of("0123456789abcdef") == std::string::npos;
-    if (found.empty() && may_be_id) found = known_members(api, {{"id", text}, {"departed", "yes"}});
+    if (found.empty() && is_hexadecimal(text) && text.size() >= min_id_digits)
+        found = known_members(api, {{"id", text}, {"departed", "yes"}});
     if (!found.empty()) return found;
     // The filter `name` does not know the name that a revoked member had before its revocation.
     found = known_members(api, {{"state", "left"}});
@@ -98,12 +102,17 @@ std::vector<known_member> members_called(api_target const& api, std::string cons
 known_member find_member(std::vector<known_member> const& among, std::string const& text) {
     std::vector<known_member> found;
     for (known_member const& m : among) {
-        if (m.name == text || (text.size() >= min_id_digits && m.id.starts_with(text))) found.push_back(m);
+        if (m.name == text || (text.size() >= min_id_digits && m.id.starts_with(program_settings::lower(text))))
+            found.push_back(m);
     }
+    if (found.empty() && is_hexadecimal(text) && text.size() < min_id_digits)
+        refuse("no member is called '" + text + "', and an id prefix needs at least four digits");
     if (found.empty()) refuse("no member name or id prefix matches '" + text + "'");
-    // A successor often has the name of the identity that it replaces.
-    if (std::any_of(found.begin(), found.end(), [](known_member const& m) { return !m.revoked; }))
-        std::erase_if(found, [](known_member const& m) { return m.revoked; });
+    // A node without an identity file leaves a member of its name behind at each restart, as does a revocation.
+    for (auto const is_former : {+[](known_member const& m) { return m.revoked || m.replaced; },
+                                 +[](known_member const& m) { return m.state == "left"; }}) {
+        if (!std::ranges::all_of(found, is_former)) std::erase_if(found, is_former);
+    }
     if (found.size() == 1) return found.front();
     std::string ids;
     for (known_member const& m : found) ids += ' ' + m.id + " (" + m.state + ")";

@@ -69,6 +69,7 @@ struct known_member {
     std::optional<std::uint64_t> round_trip_us; ///< of the node that was asked
     bool self = false;                          ///< the node that was asked
     bool revoked = false;
+    bool replaced = false; ///< a later member has its name and address
 };
 known_member member_of(simdjson::dom::element const& member);
 

@@ -60,10 +60,15 @@ std::string not_shown(member_request which) {
     which.states = "dead,left";
     node_answer const all{which.api, "/members", parameters_of(which)};
     std::vector<std::string> dead, parts;
-    std::size_t left = 0;
+    std::size_t left = 0, replaced = 0;
     for (element const& one : all.list("members")) {
-        if (text_of(one, "state") == "dead") dead.push_back(text_of(one, "name"));
-        if (text_of(one, "state") == "left") ++left;
+        known_member const member = member_of(one);
+        if (member.replaced)
+            ++replaced;
+        else if (member.state == "dead")
+            dead.push_back(member.name);
+        else
+            ++left;
     }
     if (std::size_t const count = dead.size(); count != 0) {
         std::sort(dead.begin(), dead.end());
@@ -74,6 +79,7 @@ std::string not_shown(member_request which) {
         parts.push_back(std::to_string(count) + " dead (" + program_settings::joined(dead, ", ", ", ") + ")");
     }
     if (left != 0) parts.push_back(std::to_string(left) + " left");
+    if (replaced != 0) parts.push_back(std::to_string(replaced) + " replaced");
     return parts.empty() ? ""
                          : "Not shown: " + program_settings::joined(parts, ", ", ", ") + ". --departed lists them.";
 }
@@ -132,17 +138,22 @@ int print_members(member_request const& which) {
     std::vector<std::vector<std::string>> rows{{"NAME", "ID", "STATE", "ADDRESS", "ROUND TRIP", "LABELS"}};
     for (element const& one : said.list("members")) {
         known_member const m = member_of(one);
-        rows.push_back({m.name, m.id.substr(0, 16), m.state, m.revoked ? "(revoked)" : text_of(one, "endpoint"),
-                        round_trip_text(m.round_trip_us), labels_of(one)});
+        rows.push_back({m.name, m.id.substr(0, 16), m.replaced ? "replaced" : m.state,
+                        m.revoked ? "(revoked)" : text_of(one, "endpoint"), round_trip_text(m.round_trip_us),
+                        labels_of(one)});
     }
     if (which.nearest == 0) {
         std::sort(rows.begin() + 1, rows.end());
         std::stable_partition(rows.begin() + 1, rows.end(), [](auto const& row) { return row[2] == "dead"; });
     }
     print_table(rows);
-    if (which.departed || !which.states.empty() || which.nearest != 0) return exit_ok;
-    // Scripts that read the table take every line for a live member.
+    // Scripts that read the table take every line for a live member, so notes go to standard error.
     std::fflush(stdout);
+    for (element const& one : said.list("members")) {
+        if (std::string const impairment = text_of(one, "impairment"); !impairment.empty())
+            std::fprintf(stderr, "%s\n", peerkit::printable(text_of(one, "name") + " is " + impairment + ".").c_str());
+    }
+    if (which.departed || !which.states.empty() || which.nearest != 0) return exit_ok;
     if (std::string const line = not_shown(which); !line.empty())
         std::fprintf(stderr, "%s\n", peerkit::printable(line).c_str());
     return exit_ok;

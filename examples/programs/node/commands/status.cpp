@@ -25,7 +25,7 @@ namespace {
 
 using simdjson::dom::element;
 
-/// "18 alive, 1 dead"; with `zeros` all four states.
+/// "18 alive, 1 dead"; with `zeros` all four states. Replaced members are not counted.
 std::string counts_text(element const& health, bool zeros) {
     std::string text;
     element counts;
@@ -66,6 +66,7 @@ std::vector<std::string> dead_members(api_target const& api) {
     std::vector<std::string> lines;
     node_answer const dead{api, "/members", {{"state", "dead"}}};
     for (element const& m : dead.list("members")) {
+        if (member_of(m).replaced) continue;
         lines.push_back(text_of(m, "name") + " at " + text_of(m, "endpoint") + " has been dead for " +
                         age_text(number_of(m, "in_state_s")));
     }

@@ -65,6 +65,7 @@ PEERKIT_DECL std::string to_text(explanation const& e) {
     else
         text += "has been " + std::string{membership::to_string(e.state)} + " for " + age;
     if (!e.revoked) text += ", incarnation " + std::to_string(e.incarnation);
+    if (e.impairment != impairment::none) text.append(", impaired (").append(to_string(e.impairment)).append(")");
     if (e.is_self) text += ", this node itself";
     if (!e.reported && !e.is_self) text += ", known only from other members";
     text += '\n';

@@ -6,6 +6,7 @@
 #include <peerkit/core/detail/json_writer.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/replaced_members.hpp>
 #include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/http_api/detail/change_cursors.hpp>
 #include <peerkit/http_api/detail/event_writer.hpp>
@@ -13,8 +14,10 @@
 #include <peerkit/net/node_base.hpp>
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
@@ -26,6 +29,9 @@ public:
     member_lists(node_base const& node, event_writer const& events)
         : node_{node}, events_{events}, cluster_{node.current_snapshot(gossip::snapshot_scope::links)},
           now_{node.now()} {}
+
+    member_lists(member_lists const&) = delete;
+    member_lists& operator=(member_lists const&) = delete;
 
     [[nodiscard]] PEERKIT_DECL std::string members(member_choice const& choice) const;
     /// @param only_problems leaves out the instances that are usable and have no warning
@@ -41,6 +47,10 @@ private:
     /// A revocation has no name that people know. Returns the name before it, or an empty one if this node has not
     /// seen it.
     [[nodiscard]] PEERKIT_DECL std::string former_name(short_id revoked) const;
+    /// Adds the members that are unchanged themselves, but have got or lost a successor since `earlier`.
+    PEERKIT_DECL void add_newly_replaced(gossip::member_snapshot const& earlier,
+                                         std::set<std::string_view> const& names,
+                                         std::vector<gossip::member_view>& changed) const;
     PEERKIT_DECL void write_member(json_writer& out, gossip::member_view const& member) const;
     [[gnu::flatten]] PEERKIT_DECL void write_service(json_writer& out, gossip::member_view const& member,
                                                      wire::service_view const& offered, std::string_view reason,
@@ -52,6 +62,7 @@ private:
     event_writer const& events_;
     gossip::member_snapshot cluster_;
     time_point now_;
+    gossip::detail::replaced_members replaced_{cluster_};
 };
 
 } // namespace net::detail

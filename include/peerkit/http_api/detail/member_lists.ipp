@@ -41,7 +41,8 @@ PEERKIT_DECL std::string member_lists::former_name(short_id revoked) const {
 PEERKIT_DECL void member_lists::write_member(json_writer& out, gossip::member_view const& member) const {
     reserve_if_long(out, cluster_);
     bool const is_revoked = member.incarnation() == limits::last_incarnation;
-    write_json(out, member, now_, is_revoked ? former_name(member.short_id()) : std::string{});
+    write_json(out, member, now_, is_revoked ? former_name(member.short_id()) : std::string{},
+               replaced_.successor(member));
 }
 
 PEERKIT_DECL std::string member_lists::members(member_choice const& choice) const {
@@ -92,7 +93,7 @@ PEERKIT_DECL std::string member_lists::services(member_choice choice, bool only_
     json_writer out;
     out.open('{').key("services").open('[');
     choice.for_each(cluster_, [&](gossip::member_view const& member) {
-        if (member.state() == membership::member_state::left && !with_left) return;
+        if ((member.state() == membership::member_state::left && !with_left) || replaced_.successor(member)) return;
         for (wire::service_view const& offered : member.record().services()) {
             if (!choice.query.service.empty() && !in_name_list(choice.query.service, offered.name)) continue;
             bool const usable = is_usable_instance(member, offered);
@@ -115,24 +116,52 @@ PEERKIT_DECL std::string member_lists::scrape_targets(ip_endpoint const& own_tar
     return std::move(out).text();
 }
 
+PEERKIT_DECL void member_lists::add_newly_replaced(gossip::member_snapshot const& earlier,
+                                                   std::set<std::string_view> const& names,
+                                                   std::vector<gossip::member_view>& changed) const {
+    gossip::detail::replaced_members const replaced_earlier{earlier};
+    auto const id_of = [](std::optional<gossip::member_view> const& member) {
+        return member ? member->id() : node_id{};
+    };
+    membership::member_index const& index = cluster_.index();
+    for (std::string_view const name : names) {
+        index.find(membership::term::name(name), membership::fitness::suspected, membership::fitness::dead)
+            .for_each([&](membership::slot at) {
+                gossip::member_view const member{index[at]};
+                membership::snapshot_row const* const before = earlier.index().row(at);
+                if (member.record().name() != name || before == nullptr || *before != index[at]) return;
+                if (id_of(replaced_.successor(member)) !=
+                    id_of(replaced_earlier.successor(gossip::member_view{*before})))
+                    changed.push_back(member);
+            });
+    }
+}
+
 PEERKIT_DECL std::string member_lists::changes(change_cursors& cursors, std::string_view since) const {
     change_cursors::position const* const seen = cursors.find(since);
     json_writer out;
     out.open('{').field("complete", seen == nullptr).key("removed").open('[');
     std::vector<gossip::member_view> changed;
+    std::set<std::string_view> names; // of the members whose change may decide who replaces whom
     auto const on_change = [&](auto const& before, auto const& after) {
+        if (!before || !after || before->state() != after->state() || before->incarnation() != after->incarnation()) {
+            if (before) names.insert(before->record().name());
+            if (after) names.insert(after->record().name());
+        }
         if (after) return changed.push_back(*after);
         out.hex(before->id().bytes);
     };
-    if (seen != nullptr)
+    if (seen != nullptr) {
         cluster_.for_each_change(seen->members, on_change);
-    else
+        add_newly_replaced(seen->members, names, changed);
+    } else {
         changed = cluster_.members({.departed = true});
+    }
     out.close(']').key("members").open('[');
     for (gossip::member_view const& member : changed) write_member(out, member);
     out.close(']').key("services").open('[');
     for (gossip::member_view const& member : changed) {
-        if (member.state() == membership::member_state::left) continue;
+        if (member.state() == membership::member_state::left || replaced_.successor(member)) continue;
         for (wire::service_view const& offered : member.record().services())
             write_service(out, member, offered, reason_for(member, offered), is_usable_instance(member, offered));
     }

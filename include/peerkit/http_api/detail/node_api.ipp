@@ -9,6 +9,7 @@
 #include <peerkit/core/detail/parameter_reader.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/metrics_writer.hpp>
+#include <peerkit/gossip/detail/replaced_members.hpp>
 #include <peerkit/http/detail/http_server.hpp>
 #include <peerkit/http_api/detail/api_listeners.hpp>
 #include <peerkit/http_api/detail/api_router.hpp>
@@ -326,7 +327,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         bool const of_entry =
             what.kind == gossip::event_kind::entry_changed || what.kind == gossip::event_kind::entry_erased;
         followers.publish("event", std::move(out.close('}')).text(),
-                          of_entry ? event_audience::readers : event_audience::all);
+                          of_entry ? event_audience::readers : event_audience::all,
+                          gossip::is_membership_change(what.kind));
     }
     /// Takes a sample, and the next one after a while.
     void sample() {
@@ -336,10 +338,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         traffic const& sockets = node().sockets();
         json_writer out;
         out.open('{').field("time_ms", detail::wall_clock_ms());
-        for (std::size_t i = 0; i < 4; ++i) {
-            auto const one = static_cast<membership::member_state>(i);
-            out.field(membership::to_string(one), node().count(one));
-        }
+        gossip::member_snapshot const cluster = node().current_snapshot(gossip::snapshot_scope::members);
+        for (auto const& [name, count] : gossip::detail::replaced_members{cluster}.census()) out.field(name, count);
         auto const& trips = counted.round_trips;
         out.field("bytes_sent", sockets.bytes_sent + sockets.stream_bytes_sent);
         out.field("bytes_received", sockets.bytes_received + sockets.stream_bytes_received);

@@ -4,6 +4,7 @@
 #define PEERKIT_HTTP_API_DETAIL_NODE_HEALTH_IPP
 
 #include <peerkit/core/detail/json_writer.hpp>
+#include <peerkit/gossip/detail/replaced_members.hpp>
 #include <peerkit/http_api/detail/node_health.hpp>
 #include <peerkit/http_api/detail/node_json.hpp>
 
@@ -33,8 +34,10 @@ inline void write_texts(json_writer& out, std::string_view name, std::vector<std
 inline void write_lists(json_writer& out, node_health const& health) {
     out.reserve(health.members.size() * typical_member_json_bytes);
     out.key("members").open('[');
-    health.members.for_each({.departed = true},
-                            [&](gossip::member_view const& member) { write_json(out, member, health.taken_at); });
+    gossip::detail::replaced_members const replaced{health.members};
+    health.members.for_each({.departed = true}, [&](gossip::member_view const& member) {
+        write_json(out, member, health.taken_at, {}, replaced.successor(member));
+    });
     out.close(']').key("candidates").open('[');
     for (candidate_info const& candidate : health.candidates) write_json(out, candidate);
     out.close(']');
@@ -121,8 +124,7 @@ PEERKIT_DECL std::string to_json(node_health const& h) {
             .field("incarnation", self->incarnation());
     if (!h.network.empty()) out.field("network", h.network);
     out.field("open", h.open).field("uptime_s", h.uptime.count()).key("counts").open('{');
-    using enum membership::member_state;
-    for (auto const state : {alive, suspect, dead, left}) out.field(to_string(state), h.members.count(state));
+    for (auto const& [state, count] : gossip::detail::replaced_members{h.members}.census()) out.field(state, count);
     out.close('}').field("impaired", detail::count_impaired(h.members));
     out.field("refused", h.refused).field("load_factor", h.load_factor);
     out.key("memory").open('{').field("store", h.memory.store).field("recalled", h.memory.recalled);

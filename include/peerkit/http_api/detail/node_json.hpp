@@ -11,6 +11,7 @@
 #include <peerkit/net/node_config.hpp>
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -24,8 +25,10 @@ inline constexpr std::size_t typical_member_json_bytes = 600;
 /// `{"name":"a","id":"..","state":"alive","self":true,..}`.
 /// @param now on the node's clock
 /// @param name replaces the member's own, unless it is empty
+/// @param successor the member that has replaced it, if any
 [[gnu::flatten]] PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& member, time_point now,
-                                              std::string_view name = {});
+                                              std::string_view name = {},
+                                              std::optional<gossip::member_view> const& successor = {});
 /// Writes a candidate as a JSON object.
 PEERKIT_DECL void write_json(json_writer& out, candidate_info const& candidate);
 /// Writes an entry as a JSON object. A value that is not UTF-8 also appears as `value_base64`.

@@ -31,7 +31,8 @@ inline void write_path(json_writer& out, gossip::member_path const& path) {
 
 } // namespace detail
 
-PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& m, time_point now, std::string_view name) {
+PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& m, time_point now, std::string_view name,
+                             std::optional<gossip::member_view> const& successor) {
     wire::record_view const record = m.record();
     ip_endpoint const reached_at = m.endpoint();
     out.open('{').field("name", name.empty() ? record.name() : name).key("id").hex(record.id().bytes);
@@ -39,6 +40,7 @@ PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& m, tim
     out.field("in_state_s", std::chrono::duration_cast<std::chrono::seconds>(now - m.since()).count());
     out.field("incarnation", record.incarnation()).field("endpoint", reached_at);
     if (record.incarnation() == limits::last_incarnation) out.field("revoked", true);
+    if (successor) out.key("replaced_by").hex(successor->id().bytes);
     if (auto const reason = m.impairment(); reason != gossip::impairment::none)
         out.field("impairment", to_string(reason));
     if (auto const rtt = m.round_trip()) out.field("round_trip_us", detail::microseconds(rtt->smoothed));

@@ -5,6 +5,7 @@
 
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/contact_error.hpp>
+#include <peerkit/gossip/detail/replaced_members.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/member_snapshot.hpp>
 #include <peerkit/net/node_metrics.hpp>
@@ -27,10 +28,9 @@ namespace detail {
 
 inline void write_membership(node_base const& of, metrics_writer& out) {
     out.gauge("members", "Members by state, this node included.");
-    for (std::size_t i = 0; i < 4; ++i) {
-        auto const state = static_cast<membership::member_state>(i);
-        out.sample(of.count(state), {{"state", membership::to_string(state)}});
-    }
+    gossip::member_snapshot const members = of.current_snapshot(gossip::snapshot_scope::members);
+    for (auto const& [state, count] : gossip::detail::replaced_members{members}.census())
+        out.sample(count, {{"state", state}});
     out.counter("events", "Events by kind.");
     for (std::size_t i = 0; i < gossip::event_kind_count; ++i) {
         auto const kind = static_cast<gossip::event_kind>(i);
@@ -41,15 +41,19 @@ inline void write_membership(node_base const& of, metrics_writer& out) {
     out.gauge("troubles", "Current problems with connectivity and maps.").sample(of.troubles().size());
 }
 
-/// Returns up to 64 members with these levels of fitness: the dead first, and then by id. All nodes choose the same
-/// members, so that an alert can count how many nodes agree.
+/// Returns up to 64 members with these levels of fitness that have not been replaced: the dead first, and then by id.
+/// All nodes choose the same members, so that an alert can count how many nodes agree.
 [[nodiscard]] inline std::vector<gossip::member_view> members_to_name(
     gossip::member_snapshot const& members, std::initializer_list<membership::fitness> levels) {
     constexpr std::size_t most = 64;
     std::vector<gossip::member_view> named;
+    gossip::detail::replaced_members const replaced{members};
     for (membership::fitness const level : levels) {
         auto const by_id = members.index().find(membership::term::any(), level, level);
-        for (std::size_t i = 0; i < std::min(most, by_id.size()); ++i) named.emplace_back(members.index()[by_id[i]]);
+        for (std::size_t i = 0, end = named.size() + most; i < by_id.size() && named.size() < end; ++i) {
+            gossip::member_view const member{members.index()[by_id[i]]};
+            if (!replaced.successor(member)) named.push_back(member);
+        }
     }
     std::ranges::sort(named, {}, [](gossip::member_view const& m) {
         return std::pair{m.state() != membership::member_state::dead, m.short_id()};
@@ -60,7 +64,7 @@ inline void write_membership(node_base const& of, metrics_writer& out) {
 
 inline void write_unfit_members(gossip::member_snapshot const& members, metrics_writer& out) {
     using enum membership::fitness;
-    out.gauge("member_state", "1 for each member that is not alive; at most 64, the dead first.");
+    out.gauge("member_state", "1 for each member that is neither alive nor replaced; at most 64, the dead first.");
     for (gossip::member_view const& m : members_to_name(members, {dead, suspected, suspected_and_impaired, left}))
         out.sample(1, {{"member", m.record().name()}, {"id", m.id().to_string()}, {"state", to_string(m.state())}});
     out.gauge("member_impaired", "1 for each live member that announces an impairment, by reason; at most 64.");
