@@ -8,6 +8,7 @@ import shutil
 import signal
 import sqlite3
 import stat
+import subprocess
 
 from harness import skipping
 from node_program import PROGRAM, Case, call, until
@@ -144,6 +145,17 @@ class Memory(Case):
             last = now
             node.process.kill()
             node.ended()
+
+    def test_a_node_without_a_name_follows_its_host_name(self):
+        if subprocess.run(["unshare", "--uts", "true"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("cannot create a namespace for the host name")
+        for host in ("localhost", "db7", "db8"):
+            words = [PROGRAM, "--open-network", "--port", "0", "--api-port", "0", "--state-dir", self.scratch / "a"]
+            command = ["unshare", "--uts", "sh", "-c", f'hostname {host} && exec "$@"', "sh", *words]
+            with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as node:
+                announced = next(line for line in node.stdout if " announced " in line)
+                node.terminate()
+            self.assertIn(f" {host} [", announced)
 
     def test_two_processes_do_not_share_a_directory(self):
         first = self.start("a", "--name", "first")

@@ -18,8 +18,11 @@
 #include <process/output.hpp>
 #include <process/quiet_signals.hpp>
 #include <process/service_manager.hpp>
+#include <process/system.hpp>
+#include <settings/dry_run.hpp>
 
 #include <csignal>
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -32,24 +35,27 @@ class program {
 public:
     explicit program(settings const& with) : settings_{with} {}
 
+    /// Opens the database and the port. Nothing is sent or served before `run`, so this is where --check ends.
+    net::registry_server start() {
+        auto server = net::registry_server::start(loop_.get_executor(), configure());
+        if (server) return std::move(*server);
+        bool const promotable = server.error() == registry::registry_error::needs_promotion;
+        bool const is_taken = server.error() == net::net_error::port_in_use;
+        throw refusal{exit_failed, "cannot start the registry: " + server.error().message() +
+                                       (promotable ? "; if its root is lost, use --promote" : "") +
+                                       (is_taken ? "; see upgrade step \"API port\"" : "")};
+    }
     int run() {
         process::ignore_closed_pipes();
-        auto server = net::registry_server::start(loop_.get_executor(), configure());
-        if (!server) {
-            bool const promotable = server.error() == registry::registry_error::needs_promotion;
-            bool const is_taken = server.error() == net::net_error::port_in_use;
-            throw refusal{exit_failed, "cannot start the registry: " + server.error().message() +
-                                           (promotable ? "; if its root is lost, use --promote" : "") +
-                                           (is_taken ? "; see upgrade step \"API port\"" : "")};
-        }
-        auto const& logic = server->logic();
+        net::registry_server server = start();
+        auto const& logic = server.logic();
         print("registry " + logic.options().name + " (" + std::string{to_string(logic.options().role)} +
-              ") listens on " + server->local().to_string() + ", " + std::to_string(logic.table().size()) +
+              ") listens on " + server.local().to_string() + ", " + std::to_string(logic.table().size()) +
               " nodes, version " + std::to_string(logic.state().version));
         if (!settings_.http.address && !settings_.quiet) print(loopback_note);
         signals_.async_wait([&](asio::error_code ec, int) {
             if (ec) return;
-            server->stop();
+            server.stop();
             quiet_.stop();
             descriptors_.stop();
             orphans_.stop();
@@ -108,11 +114,27 @@ private:
     process::orphan_collector orphans_{loop_};
 };
 
+/// Points the settings at a copy of the database, or at none if it cannot be made.
+void copy_database(settings& s, program_settings::dry_run& trial) {
+    std::filesystem::path const real = process::path_of(s.database);
+    std::string const name = process::text_of(real.filename());
+    std::string const copy =
+        trial.copy("--db", real.has_parent_path() ? process::text_of(real.parent_path()) : ".", {{name}});
+    s.database = copy.empty() ? "" : copy + "/" + name;
+    s.snapshots.clear();
+}
+
 int run(settings& s, program_settings::reader const& given) {
     check(s, given);
     if (s.check_only && !s.http.address) s.warnings.emplace_back(loopback_note); // a valid choice, even with --strict
     program_settings::print_warnings(s.warnings);
-    return s.check_only ? program_settings::print(given.describe()) : program{s}.run();
+    if (!s.check_only) return program{s}.run();
+    program_settings::dry_run trial;
+    if (!s.database.empty()) copy_database(s, trial);
+    s.http.port = program_settings::dry_run::port_for(s.http.address, s.http.port);
+    s.quiet = true;
+    trial.run([&] { program{s}.start(); });
+    return program_settings::print(given.describe());
 }
 
 } // namespace

@@ -89,6 +89,8 @@ public:
     /// those of `normalize`, `check(tunables)`, `check(relay_limits)` and `wire::encode_record` for wrong options;
     /// `unusable_address`; `not_running` if the node was started before
     [[nodiscard]] PEERKIT_DECL result<void> start(time_point now, outbox& out);
+    /// Returns the error that `start` would return for wrong options.
+    [[nodiscard]] PEERKIT_DECL result<void> check_options() const;
 
     // Inputs.
 

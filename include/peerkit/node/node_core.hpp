@@ -58,6 +58,8 @@ public:
     /// @par Errors
     /// those of `check(discovery_schedule)` and `gossip::engine_core::start`
     [[nodiscard]] PEERKIT_DECL result<void> start(time_point now, gossip::outbox& out);
+    /// Returns the error that `start` would return for wrong options.
+    [[nodiscard]] result<void> check_options() const { return joiner_.check_options(engine_); }
 
     // Inputs.
 

@@ -55,7 +55,9 @@ std::string payload_source::read() const {
     std::string bytes(max_bytes + 1, '\0');
     bytes.resize(std::fread(bytes.data(), 1, bytes.size(), input));
     if (std::ferror(input) != 0) refuse(source + std::strerror(errno));
-    if (bytes.size() > max_bytes) refuse(source + "is too large; a value or message holds about 60,000 bytes at most");
+    if (bytes.size() > max_bytes)
+        refuse(source + "has more than " + std::to_string(max_bytes) +
+               " bytes; the limit for a value or message is about 60,000");
     return bytes;
 }
 

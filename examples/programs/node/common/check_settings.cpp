@@ -206,6 +206,7 @@ void check_timing(timing_settings& t, reader const& given) {
         t.tunables.max_flap_penalty = t.max_flap_penalty;
     t.tunables.max_load_factor = t.max_load_factor;
     t.tunables.tombstone_time = t.tombstone_time;
+    t.tunables.max_entry_bytes = std::size_t{t.entry_memory} << 20U;
     auto const shortest =
         std::chrono::ceil<std::chrono::seconds>(std::max(t.tunables.exchange_period * 4, t.tunables.gossip_to_dead));
     if (setting const* const flag = given.find("--tombstone-time");

@@ -37,6 +37,8 @@ void add_network(reader& all, run_settings& s) {
     all.time("--gossip-interval", s.timing.gossip_interval,
              "Maximum interval between anti-entropy rounds; drops to a sixth of this during churn (default: set by "
              "--profile)");
+    all.number("--entry-memory", s.timing.entry_memory, unit::mebibytes,
+               "Memory limit for the entries of all members together", 1, 2048);
     all.time("--tombstone-time", s.timing.tombstone_time,
              "How long to remember members that died or left; a longer partition heals only through discovery");
     all.time("--max-flap-penalty", s.timing.max_flap_penalty,

@@ -140,8 +140,9 @@ struct timing_settings {
     std::chrono::seconds tombstone_time = std::chrono::floor<std::chrono::seconds>(profile().tombstone_time);
     std::chrono::seconds max_flap_penalty{}; ///< applies only if given, because 0 turns damping off
     std::uint8_t max_load_factor = profile().max_load_factor;
-    std::uint32_t expect_members = 0, expect_loss = 0;           ///< 0: not given
-    peerkit::gossip::tunables tunables = peerkit::gossip::lan(); ///< made of the above
+    std::uint32_t entry_memory = static_cast<std::uint32_t>(profile().max_entry_bytes >> 20U); ///< in MiB
+    std::uint32_t expect_members = 0, expect_loss = 0;                                         ///< 0: not given
+    peerkit::gossip::tunables tunables = peerkit::gossip::lan();                               ///< made of the above
 };
 
 /// Everything that a node runs with.

@@ -2,6 +2,8 @@
 // Opens the ports of the API and of the metrics, and completes the health document.
 #include "api.hpp"
 
+#include "dry_run.hpp"
+
 #include <node/common/status_queries.hpp>
 #include <node/common/troubles.hpp>
 
@@ -35,8 +37,8 @@ net::node_api open_api(asio::any_io_executor const& executor, run_settings const
                              .token = settings.api_token,
                              .readers = settings.api_read,
                              .proxies = settings.api_proxies};
-    if (settings.has_api_port) options.port = settings.api_port;
-    if (settings.check_only) options.port = std::uint16_t{0}; // a running node has the real one
+    if (settings.has_api_port || settings.check_only)
+        options.port = listening_port(settings, settings.api_bind, settings.api_port);
     auto made = net::node_api::listen(executor, std::move(options));
     if (made) return std::move(*made);
     std::string const port = std::to_string(settings.api_port);
@@ -53,7 +55,7 @@ net::node_api open_api(asio::any_io_executor const& executor, run_settings const
 
 net::node_api open_metrics(asio::any_io_executor const& executor, run_settings const& settings) {
     auto made = net::node_api::listen(executor, {.address = settings.bind ? settings.bind : ip_address::v4(0, 0, 0, 0),
-                                                 .port = settings.metrics_port,
+                                                 .port = listening_port(settings, settings.bind, settings.metrics_port),
                                                  .token = settings.api_token,
                                                  .readers = settings.api_read,
                                                  .proxies = settings.api_proxies,

@@ -108,28 +108,13 @@ bool held_data::report_sole_copies(reporter& log) const {
     return has_sole_copies;
 }
 
-namespace {
-
-bool has_file(run_settings const& settings, held_map const& map, bool is_replicated) {
-    std::error_code unreadable; // reported when the node opens the map
-    std::string const name = map.name + (is_replicated ? ".map" : ".shards");
-    return !settings.state_directory.empty() &&
-           std::filesystem::exists(process::path_of(settings.state_directory) / name, unreadable);
-}
-
-} // namespace
-
-void check_map_files(run_settings const& settings) {
-    for (held_map const& map : settings.maps) {
-        if (!has_file(settings, map, map.copies == 0) && has_file(settings, map, map.copies != 0))
-            throw refusal{exit_failed,
-                          "--map " + map.name + ": " + error{data::data_error::other_kind_stored}.message()};
-    }
-}
-
 bool has_all_map_files(run_settings const& settings) {
-    auto const is_stored = [&](held_map const& map) { return has_file(settings, map, map.copies == 0); };
-    return !settings.maps.empty() && std::ranges::all_of(settings.maps, is_stored);
+    auto const is_stored = [&](held_map const& map) {
+        std::error_code unreadable; // reported when the node opens the map
+        std::string const name = map.name + (map.copies == 0 ? ".map" : ".shards");
+        return std::filesystem::exists(process::path_of(settings.state_directory) / name, unreadable);
+    };
+    return !settings.maps.empty() && !settings.state_directory.empty() && std::ranges::all_of(settings.maps, is_stored);
 }
 
 } // namespace node_program

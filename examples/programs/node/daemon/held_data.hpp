@@ -40,8 +40,6 @@ private:
     std::map<std::string, peerkit::net::partitioned_map> partitioned_;
 };
 
-/// Refuses a map that --state-dir has as the other kind, without opening any file. @throws refusal
-void check_map_files(run_settings const& settings);
 [[nodiscard]] bool has_all_map_files(run_settings const& settings);
 
 } // namespace node_program

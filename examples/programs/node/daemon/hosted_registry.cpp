@@ -2,6 +2,8 @@
 // The registry beside the node: its configuration, and its database in the state directory.
 #include "hosted_registry.hpp"
 
+#include "dry_run.hpp"
+
 #include <peerkit/crypto/network_name.hpp>
 #include <peerkit/net/http_client.hpp>
 #include <peerkit/net/registry_thread.hpp>
@@ -9,6 +11,8 @@
 #    include <peerkit/registry_server/disk/registry_database.hpp>
 #    include <peerkit/registry_server/disk/registry_snapshot.hpp>
 #endif
+
+#include <asio/io_context.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -45,6 +49,14 @@ void open_database(std::string const& directory, net::registry_config& config) {
 #endif
 }
 
+template <typename Registry>
+Registry started(result<Registry> outcome) {
+    if (outcome) return std::move(*outcome);
+    bool const is_taken = outcome.error() == net::net_error::port_in_use;
+    throw refusal{exit_failed, "--serve-registry: " + outcome.error().message() +
+                                   (is_taken ? "; see upgrade step \"API port\"" : "")};
+}
+
 /// Returns the value of an option, which is added with the fallback if it is missing.
 std::string& option_of(discovery::provider_text& strategy, char const* key, std::string const& fallback) {
     auto const found = std::ranges::find(strategy.options, key, &discovery::provider_option::key);
@@ -66,6 +78,7 @@ void add_server(std::string const& server, std::string const& token_file, discov
 
 struct hosted_registry::state {
     std::optional<net::registry_thread> registry;
+    ip_endpoint local;
     std::string role;
     bool is_local_by_default = false;
 };
@@ -76,7 +89,7 @@ hosted_registry::hosted_registry(run_settings const& settings, std::function<voi
     registry::registry_role const role = *wanted.role;
     state_->role = registry::to_string(role);
     state_->is_local_by_default = wanted.is_local_by_default;
-    auto made = net::registry_thread::start([&](asio::any_io_executor const& executor) {
+    auto const configure = [&](asio::any_io_executor const& executor) {
         net::registry_config config;
         config.options.role = role;
         config.options.network = crypto::network_id_of(settings.network);
@@ -85,8 +98,8 @@ hosted_registry::hosted_registry(run_settings const& settings, std::function<voi
         // Where this node is reached from outside, its registry is, too.
         for (typed_address const& a : settings.self.addresses) config.options.names.emplace_back(a.address, 0);
         config.http.address = wanted.bind;
-        if (wanted.port != 0) {
-            config.http.port = wanted.port;
+        if (wanted.port != 0 || settings.check_only) {
+            config.http.port = listening_port(settings, wanted.bind, wanted.port);
             config.http.ports = 1;
         }
         config.stays = wanted.port == 0;
@@ -96,20 +109,21 @@ hosted_registry::hosted_registry(run_settings const& settings, std::function<voi
         config.on_notice = std::move(tell);
         open_database(settings.state_directory, config);
         return config;
-    });
-    if (!made) {
-        bool const is_taken = made.error() == net::net_error::port_in_use;
-        throw refusal{exit_failed, "--serve-registry: " + made.error().message() +
-                                       (is_taken ? "; see upgrade step \"API port\"" : "")};
+    };
+    if (settings.check_only) {
+        asio::io_context idle; // never runs, so the registry contacts nobody
+        state_->local =
+            started(net::registry_server::start(idle.get_executor(), configure(idle.get_executor()))).local();
+    } else {
+        state_->local = state_->registry.emplace(started(net::registry_thread::start(configure))).local();
     }
-    state_->registry.emplace(std::move(*made));
-    where_ = state_->registry->local();
+    where_ = state_->local;
     if (where_.address.is_unspecified()) where_.address = ip_address::v4(127, 0, 0, 1);
 }
 hosted_registry::~hosted_registry() = default;
 
 std::string hosted_registry::describe() const {
-    return state_->role + " registry on " + state_->registry->local().to_string() +
+    return state_->role + " registry on " + state_->local.to_string() +
            (state_->is_local_by_default ? std::string{"; "} + registry_settings::loopback_note : "");
 }
 

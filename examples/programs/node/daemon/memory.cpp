@@ -2,58 +2,15 @@
 // From --store and --state-dir to a store.
 #include "memory.hpp"
 
-#include <peerkit/crypto/network_name.hpp>
-#include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/store/file_store.hpp>
 #include <peerkit/store/memory_store.hpp>
-#include <peerkit/sys/directory.hpp>
 #ifdef PEERKIT_NODE_HAS_SQLITE
 #    include <peerkit/store/sqlite_store.hpp>
 #endif
 
-#include <process/system.hpp>
-
-#include <array>
-#include <cstdio>
-#include <filesystem>
-#include <system_error>
-
-#include <stdlib.h>
-
 namespace node_program {
 
 using namespace peerkit;
-
-namespace {
-
-/// A directory for a moment.
-class scratch_directory {
-public:
-    scratch_directory() {
-        std::error_code failed;
-        auto rng = peerkit::crypto::secure_rng::make();
-        if (!rng) return;
-        std::string const name = "peerkit-check-" + std::to_string((*rng)());
-        std::string const path = process::text_of(std::filesystem::temp_directory_path(failed) / name);
-        if (!failed && peerkit::sys::directory::make(path) == 0) path_ = path;
-    }
-    scratch_directory(scratch_directory const&) = delete;
-    scratch_directory& operator=(scratch_directory const&) = delete;
-    ~scratch_directory() {
-        std::error_code ignored;
-        if (!path_.empty()) std::filesystem::remove_all(process::path_of(path_), ignored);
-    }
-    /// Empty if none could be made.
-    [[nodiscard]] std::string const& path() const noexcept { return path_; }
-
-private:
-    std::string path_;
-};
-
-constexpr std::array<char const*, 4> state_files{"gossip_state.json", "gossip_state.previous.json", "peerkit.sqlite",
-                                                 "peerkit.sqlite-wal"};
-
-} // namespace
 
 store::any_store make_store(run_settings const& settings) {
     bool const somewhere = !settings.state_directory.empty();
@@ -74,32 +31,6 @@ store::any_store make_store(run_settings const& settings) {
 #endif
     }
     return {};
-}
-
-void check_state(run_settings const& settings) {
-    static_cast<void>(make_store(settings));
-    // Stores lock their directory, make files and set damaged ones aside, so this one gets a copy.
-    scratch_directory const scratch;
-    if (settings.state_directory.empty()) return;
-    if (scratch.path().empty()) {
-        std::fprintf(stderr, "warning: --state-dir was not checked: cannot create a temporary directory\n");
-        return;
-    }
-    bool any = false;
-    for (char const* const name : state_files) {
-        std::error_code missing;
-        any |= std::filesystem::copy_file(process::path_of(settings.state_directory) / name,
-                                          process::path_of(scratch.path()) / name, missing);
-    }
-    if (!any) return;
-    run_settings copied;
-    copied.store = settings.store;
-    copied.state_directory = scratch.path();
-    auto const found = make_store(copied).load();
-    error const other_network{store::store_error::not_ours, 0, "network"};
-    if (found && (!found->state.owner || found->state.network == crypto::network_id_of(settings.network))) return;
-    throw refusal{exit_failed,
-                  "--state-dir " + settings.state_directory + ": " + (found ? other_network : found.error()).message()};
 }
 
 } // namespace node_program

@@ -12,10 +12,6 @@ namespace node_program {
 /// What `--store` and `--state-dir` ask for; empty without either. Touches nothing yet. @throws refusal
 peerkit::store::any_store make_store(run_settings const& settings);
 
-/// Refuses a state that the node would refuse when it starts, such as that of another network. Changes nothing.
-/// @throws refusal
-void check_state(run_settings const& settings);
-
 } // namespace node_program
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "api.hpp"
 #include "dns.hpp"
+#include "dry_run.hpp"
 #include "event_handlers.hpp"
 #include "held_data.hpp"
 #include "hosted_registry.hpp"
@@ -19,6 +20,7 @@
 #include <node/common/record_file.hpp>
 #include <node/common/report.hpp>
 
+#include <peerkit/gossip/detail/replaced_members.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/node/detail/own_announcement.hpp>
@@ -62,13 +64,22 @@ public:
     program(run_settings& settings, reader const& given)
         : settings_{settings}, given_{given}, in_use_{given},
           reporter_{settings.format, settings.level, settings.detail},
-          handlers_{loop_.get_executor(), settings.events, reporter_},
+          handlers_{loop_.get_executor(), settings, reporter_},
           queries_{loop_.get_executor(), settings.events, reporter_}, services_{std::in_place, settings, reporter_},
           node_{make()} {}
     program(program const&) = delete;
     program& operator=(program const&) = delete;
     ~program() { services_.reset(); } // its checks use the node
 
+    /// Does all that can fail before the node sends its first packet. This is where --check ends. @throws refusal
+    void prepare() {
+        data_.emplace(node_, settings_);
+        auto const valid = node_.check_config();
+        if (valid) return;
+        bool const is_too_large = valid.error() == peerkit::wire::wire_error::record_too_large;
+        refuse("cannot start the node: " + valid.error().message() +
+               (is_too_large ? "; shorten or remove some labels, services or roles" : ""));
+    }
     /// @returns the exit code @throws refusal
     int run() {
         process::ignore_closed_pipes();
@@ -87,14 +98,12 @@ public:
         tell_memory();
         answer_status_queries(node_);
         (void)node_.on_message("", [this](peerkit::gossip::incoming const& m) { on_message(m); });
-        data_.emplace(node_, settings_);
+        prepare();
         if (api_) serve_api();
         if (metrics_) serve_metrics();
         if (dns_) dns_->serve(node_);
-        if (auto const ok = node_.start(); !ok) {
-            bool const of_system = ok.error().domain() == "store" || ok.error().system_code();
-            throw refusal{of_system ? exit_failed : exit_bad_usage, "cannot start the node: " + ok.error().message()};
-        }
+        if (auto const ok = node_.start(); !ok)
+            throw refusal{exit_failed, "cannot start the node: " + ok.error().message()};
         data_->resume_drains(reporter_);
         services_->start(node_);
         if (api_) add_service_routes(*api_, node_, *services_);
@@ -114,6 +123,7 @@ private:
         if (settings_.registry.role) host_registry();
         peerkit::net::node_config config = make_config(loop_.get_executor(), settings_);
         config.store = make_store(settings_);
+        config.listen.port = listening_port(settings_, settings_.bind, settings_.port);
         config.self = services_->at_start();
         config.self.api_port = open_ports(config.self);
         if (recorder_) config.recorder = &*recorder_;
@@ -134,8 +144,7 @@ private:
     /// @returns the port at which other members and Prometheus reach the API or its metrics; 0: none
     std::uint16_t open_ports(peerkit::description const& self) {
         if (settings_.dns.port != 0) dns_.emplace(open_dns(loop_.get_executor(), settings_));
-        if (settings_.metrics_port != 0 && !settings_.check_only)
-            metrics_.emplace(open_metrics(loop_.get_executor(), settings_));
+        if (settings_.metrics_port != 0) metrics_.emplace(open_metrics(loop_.get_executor(), settings_));
         if (settings_.api_port != 0) {
             api_.emplace(open_api(loop_.get_executor(), settings_));
             if (api_->port() != settings_.api_port) {
@@ -192,9 +201,10 @@ private:
     }
     /// The line that `systemctl status` shows.
     void notify_status() const {
-        using enum peerkit::membership::member_state;
-        manager_.notify("STATUS=Members: " + std::to_string(node_.alive_count()) + " alive, " +
-                        std::to_string(node_.count(dead)) + " dead");
+        auto const cluster = node_.current_snapshot(peerkit::gossip::snapshot_scope::members);
+        auto const [alive, suspect, dead, left, replaced] = peerkit::gossip::detail::replaced_members{cluster}.census();
+        manager_.notify("STATUS=Members: " + std::to_string(alive.second + suspect.second) + " alive, " +
+                        std::to_string(dead.second) + " dead");
     }
 
     // ---- The API ----
@@ -288,6 +298,8 @@ private:
         signals_.async_wait([this](asio::error_code ec, int) {
             if (ec) return;
             if (leaving_) {
+                handlers_.stop();
+                if (has_ended_) return;
                 reporter_.log(log_level::warning, "stopped without a leave message");
                 code_ = exit_hurried;
                 node_.stop();
@@ -302,10 +314,13 @@ private:
         manager_.notify("STOPPING=1");
         reporter_.log(log_level::info, "leaving the cluster; send the signal again to stop immediately");
         data_->before_leaving(reporter_);
-        node_.leave([this](peerkit::result<void> const& left) {
-            if (!left && left.error() == peerkit::data::data_error::sole_copy_discarded && code_ == exit_ok)
-                code_ = exit_sole_copy;
-            end();
+        // The responses of running programs can be sent only while this node is a member.
+        queries_.finish([this] {
+            node_.leave([this](peerkit::result<void> const& left) {
+                if (!left && left.error() == peerkit::data::data_error::sole_copy_discarded && code_ == exit_ok)
+                    code_ = exit_sole_copy;
+                end();
+            });
         });
     }
     /// Another node has given up the identity of this one.
@@ -347,8 +362,8 @@ private:
         return true;
     }
     void end() {
+        if (std::exchange(has_ended_, true)) return;
         asio::error_code ignored;
-        signals_.cancel(ignored);
         reload_signal_.cancel(ignored);
         record_signal_.cancel(ignored);
         if (api_) api_->stop();
@@ -360,7 +375,10 @@ private:
         count_timer_.cancel();
         members_timer_.cancel();
         queries_.stop();
-        handlers_.finish(std::chrono::seconds{code_ == exit_hurried ? 0 : 5});
+        handlers_.finish([this] {
+            asio::error_code failure;
+            signals_.cancel(failure);
+        });
     }
 
     run_settings& settings_;
@@ -374,6 +392,7 @@ private:
     asio::steady_timer members_timer_{loop_};
     bool members_due_ = false;
     bool leaving_ = false;
+    bool has_ended_ = false;
     int code_ = exit_ok;
     std::string name_;
     reporter reporter_;
@@ -405,15 +424,11 @@ int run(run_settings& settings, reader const& given) {
                                        "maps if it lost its files");
     if (!settings.check_only) return program{settings, given}.run();
     program_settings::print_warnings(settings.warnings);
-    check_state(settings);
-    check_map_files(settings);
-    // A node that runs with these settings has its ports, its memory and its registry.
-    settings.store = store_kind::none;
-    settings.port = 0;
-    settings.registry.role.reset();
+    program_settings::dry_run trial;
+    copy_state(settings, trial);
     settings.record_file.clear();
     settings.level = log_level::error;
-    static_cast<void>(program{settings, given});
+    trial.run([&] { program{settings, given}.prepare(); });
     std::string described = given.describe();
     for (std::string const& note : api_notes(settings)) described += "# " + note + "\n";
     return program_settings::print(described);

@@ -19,10 +19,8 @@ PEERKIT_DECL engine_core::~engine_core() = default;
 PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     if (life_ != life::fresh) return fail(gossip_error::not_running, 0, "already started");
     enter(now, &out);
-    if (auto ok = check(tuning()); !ok) return ok;
-    if (auto ok = check(options_.relay_limits); !ok) return ok;
-    if (auto ok = normalize(options_.self); !ok) return ok;
-    if (auto ok = check_addresses(options_.self); !ok) return ok;
+    if (auto ok = check_options(); !ok) return ok;
+    (void)normalize(options_.self);
     std::uint64_t const first = std::clamp<std::uint64_t>(options_.incarnation, 1, limits::incarnation - 1);
     services_ = service_versions{first};
     services_.number({}, options_.self.services);
@@ -42,6 +40,15 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     next_reconnect_ = now + uniform(rng(), tuning().contact_period);
     next_sweep_ = now + tuning().tombstone_time / 16;
     return {};
+}
+
+PEERKIT_DECL result<void> engine_core::check_options() const {
+    if (auto ok = check(tuning()); !ok) return ok;
+    if (auto ok = check(options_.relay_limits); !ok) return ok;
+    description self = options_.self;
+    if (auto ok = normalize(self); !ok) return ok;
+    if (auto ok = check_addresses(self); !ok) return ok;
+    return wire::detail::measure_record(self).map([](std::size_t) {});
 }
 
 PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) noexcept {

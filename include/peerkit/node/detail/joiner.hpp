@@ -64,6 +64,9 @@ public:
     [[nodiscard]] PEERKIT_DECL membership::contact_rule member_rule() const;
     /// Checks the schedule, starts the engine, and makes a discovery run due.
     [[nodiscard]] PEERKIT_DECL result<void> start(context const& node);
+    [[nodiscard]] result<void> check_options(gossip::engine_core const& engine) const {
+        return check(schedule_).and_then([&] { return engine.check_options(); });
+    }
 
     /// @name From discovery and the host
     /// @{

@@ -123,7 +123,7 @@ PEERKIT_DECL std::vector<trouble> joiner::troubles(gossip::engine_core const& en
     }
     add_limit(engine.entry_overflows(), gossip::gossip_error::entries_full,
               "the entries of other members exceed " + std::to_string(engine.numbers().max_entry_bytes) +
-                  " bytes, so some are missing here: raise max_entry_bytes, or publish less");
+                  " bytes, so some are missing here: raise max_entry_bytes (--entry-memory), or publish less");
     foreign.for_each(now, [&](note const& sender) {
         bool const is_shared = *sender.why == contact_error::double_address;
         if (!is_shared && failures_.find(sender.where, now) != nullptr) return; // reported above

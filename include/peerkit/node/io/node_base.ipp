@@ -13,6 +13,7 @@
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/node/io/bounded_queue.hpp>
 #include <peerkit/node/io/coroutine_operation.hpp>
+#include <peerkit/node/io/event_queue.hpp>
 #include <peerkit/node/io/flush_operation.hpp>
 #include <peerkit/node/io/group_request.hpp>
 #include <peerkit/node/io/measure_members.hpp>
@@ -102,6 +103,18 @@ PEERKIT_NODE_DECL handler_queue::options queue_options(node_ref const& host, std
     return options;
 }
 
+/// Keeps one call waiting in `calls` for as long as `events` is not empty.
+inline void schedule_next_event(coroutine_handler<gossip::event> const& handler,
+                                std::weak_ptr<handler_queue> const& calls, std::shared_ptr<event_queue> const& events) {
+    auto take_next = [handler, calls, events] {
+        gossip::event const next = *events->pop();
+        schedule_next_event(handler, calls, events);
+        return next;
+    };
+    if (auto const queue = calls.lock(); queue && !events->empty())
+        queue->push(deferred_call(handler, std::move(take_next)), 0, "next");
+}
+
 /// Keeps `source` on the list for as long as the returned object exists.
 template <typename Source>
 [[nodiscard]] std::shared_ptr<void> add_source(std::vector<std::weak_ptr<Source>>& sources, Source source) {
@@ -135,7 +148,8 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         sockets = std::move(*opened);
     }
     ip_endpoint const listening = sockets ? sockets->local() : ip_endpoint{config.listen.address, config.listen.port};
-    if (config.self.name.empty()) config.self.name = memory->earlier.name;
+    // Release 0.4 also saved names that came from the host, such as that of a machine on its first boot.
+    if (config.self.name.empty() && memory->earlier.name != "localhost") config.self.name = memory->earlier.name;
 
     ip_address const& bound = listening.address;
     ip_family const family = sockets && sockets->dual() ? ip_family::none : bound.family();
@@ -203,6 +217,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         .max_waiting_bytes = config.max_waiting_bytes,
         .random = std::move(*generator),
         .is_new_cluster = config.new_cluster,
+        .host_name = host_label(),
     };
     location_ = std::make_shared<node_base*>(this);
     runtime_ = std::make_shared<node_runtime>(std::move(executor), std::move(parts));
@@ -218,6 +233,8 @@ PEERKIT_NODE_DECL gossip::detail::policy_calls& node_base::policy_objects() noex
 PEERKIT_NODE_DECL void node_base::recheck_keys() { runtime_->recheck_keys(); }
 
 PEERKIT_NODE_DECL result<void> node_base::start() { return runtime_->start(); }
+
+PEERKIT_NODE_DECL result<void> node_base::check_config() const { return logic().check_options(); }
 
 PEERKIT_NODE_DECL void node_base::stop() { runtime_->stop(); }
 
@@ -274,11 +291,15 @@ PEERKIT_NODE_DECL void node_base::on_entry(std::string_view prefix, entry_handle
 }
 
 PEERKIT_NODE_DECL event_handler node_base::queue_events(detail::coroutine_handler<gossip::event> handler) {
-    auto options = detail::queue_options(ref(), "the event handler", detail::on_handler_exception::stop_node);
-    options.on_overflow = [handler](std::size_t dropped) -> detail::handler_queue::call {
-        return [handler, lagged = detail::lagged_event(dropped)] { return handler(lagged); };
+    if (!handler) return {};
+    auto const calls = std::make_shared<detail::handler_queue>(
+        detail::queue_options(ref(), "the event handler", detail::on_handler_exception::stop_node));
+    auto const events =
+        std::make_shared<detail::event_queue>(detail::event_capacity::for_members(runtime_->tunables().max_members));
+    return [handler = std::move(handler), calls, events](gossip::event const& event) {
+        events->push(event);
+        detail::schedule_next_event(handler, calls, events);
     };
-    return detail::queued_handler(std::move(handler), std::move(options));
 }
 
 PEERKIT_NODE_DECL changes_handler

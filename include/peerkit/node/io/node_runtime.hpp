@@ -74,6 +74,7 @@ public:
         std::size_t max_waiting_bytes;
         crypto::secure_rng random;
         bool is_new_cluster;
+        std::string host_name{}; ///< the default name of the node
     };
 
     PEERKIT_DECL node_runtime(asio::any_io_executor on, options from);
@@ -224,6 +225,7 @@ private:
     detail::initial_entries initial_entries_;
     crypto::secure_rng random_;
     bool is_new_cluster_;
+    std::string host_name_;
     result<void> leave_outcome_ = fail(net_error::stopped);
 
     time_point knows_members_at_ = never;

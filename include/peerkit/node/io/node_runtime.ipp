@@ -29,7 +29,7 @@ PEERKIT_DECL node_runtime::node_runtime(asio::any_io_executor on, options from)
                               : nullptr},
       addresses_{*this, notices_, std::move(from.addresses)}, trust_{*this, notices_, std::move(from.trust)},
       requests_{*this, notices_, from.wait_for_room, from.max_waiting_bytes}, random_{std::move(from.random)},
-      is_new_cluster_{from.is_new_cluster} {
+      is_new_cluster_{from.is_new_cluster}, host_name_{std::move(from.host_name)} {
     if (!sockets_) return;
     datagram_handle_ = sockets_->datagrams().native_handle();
     datagrams_ = std::move(from.datagrams);
@@ -154,8 +154,11 @@ PEERKIT_DECL result<void> node_runtime::begin() {
 PEERKIT_DECL void node_runtime::begin_storing() {
     // The keeper forgets all three functions when the node stops.
     auto state = [this] {
-        return store::write_down(logic(), store_->registries(), now(),
-                                 wall_time().time_since_epoch() / std::chrono::milliseconds{1}, search_.scope());
+        store::stored_state saved =
+            store::write_down(logic(), store_->registries(), now(),
+                              wall_time().time_since_epoch() / std::chrono::milliseconds{1}, search_.scope());
+        if (logic().engine().self().name == host_name_) saved.settings.erase("name"); // so that it follows the host
+        return saved;
     };
     auto on_written = [this] {
         call_logic([](logic_type& kept, time_point at, gossip::outbox& out) { kept.on_kept(at, out); });
