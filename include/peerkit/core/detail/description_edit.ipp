@@ -27,7 +27,8 @@ PEERKIT_DECL result<void> set_label(description& d, std::string_view key, std::s
         d.labels[at].value = value;
         return {};
     }
-    if (d.labels.size() >= limits::labels) return fail(core_error::too_long, d.labels.size() + 1, "labels");
+    if (d.labels.size() >= limits::labels)
+        return fail_over_limit(core_error::too_long, d.labels.size() + 1, limits::labels, "labels");
     d.labels.push_back({std::string{key}, std::string{value}});
     return {};
 }
@@ -47,7 +48,8 @@ PEERKIT_DECL result<void> upsert_service(description& d, service entry) {
         d.services[at] = std::move(entry);
         return {};
     }
-    if (d.services.size() >= limits::services) return fail(core_error::too_long, d.services.size() + 1, "services");
+    if (d.services.size() >= limits::services)
+        return fail_over_limit(core_error::too_long, d.services.size() + 1, limits::services, "services");
     d.services.push_back(std::move(entry));
     return {};
 }

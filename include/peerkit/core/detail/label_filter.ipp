@@ -19,7 +19,8 @@ PEERKIT_DECL result<label_filter> label_filter::parse(std::string_view text) {
         }
     }
     for (;;) {
-        if (made.terms_.size() == max_terms) return fail(core_error::too_long, max_terms + 1, "conditions");
+        if (made.terms_.size() == max_terms)
+            return fail_over_limit(core_error::too_long, max_terms + 1, max_terms, "conditions");
         auto read = read_term(text, at);
         if (!read) return fail(read.error());
         made.terms_.push_back(std::move(*read));
@@ -66,7 +67,8 @@ PEERKIT_DECL result<label_filter::term> label_filter::read_term(std::string_view
         if (!value) return fail(value.error());
         if (auto const ok = check_text(value->text, limits::label_value, "label value"); !ok)
             return fail(ok.error() == core_error::too_long ? ok.error() : ok.error().at(value_at, "label value"));
-        if (made.values.size() == max_terms) return fail(core_error::too_long, max_terms + 1, "values");
+        if (made.values.size() == max_terms)
+            return fail_over_limit(core_error::too_long, max_terms + 1, max_terms, "values");
         made.values.push_back(std::move(*value));
         if (at == text.size() || text[at] == ',') return made;
     }

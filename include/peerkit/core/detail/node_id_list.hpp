@@ -58,7 +58,8 @@ inline constexpr std::size_t max_node_ids = 65536;
         auto const id = node_id::parse(word);
         if (!id) return fail(id.error().at(offset, "node id"));
         if (!*id) return fail(core_error::out_of_range, offset, "node id");
-        if (ids.size() == max_node_ids) return fail(core_error::too_long, max_node_ids, "node ids");
+        if (ids.size() == max_node_ids)
+            return fail_over_limit(core_error::too_long, max_node_ids + 1, max_node_ids, "node ids");
         ids.push_back(*id);
     }
     return ids;

@@ -19,7 +19,11 @@ PEERKIT_DECL result<void> subscriber::add(std::string const& prefix) {
     auto const first_fit =
         std::ranges::find_if(announced, [&](bytes const& part) { return part.size() + size <= group::max_part_size; });
     auto const part = static_cast<std::size_t>(first_fit - announced.begin());
-    if (part == max_parts) return fail(data_error::too_many_subscriptions, max_parts * group::max_part_size);
+    if (part == max_parts) {
+        // A prefix is never split, so what is left of each part is lost.
+        constexpr std::size_t limit = max_parts * group::max_part_size;
+        return fail_over_limit(data_error::too_many_subscriptions, limit + size, limit);
+    }
     parts_.resize(std::max(parts_.size(), part + 1));
     parts_[part].insert(prefix);
     part_of_[prefix] = part;

@@ -74,7 +74,8 @@ PEERKIT_DECL void engine_core::cancel_request(request_id which, outbox& out) {
 }
 
 PEERKIT_DECL result<void> engine_core::respond(request_id to, byte_view payload, time_point now, outbox& out) {
-    if (payload.size() > limits::payload) return fail(gossip_error::message_too_large, payload.size(), "answer");
+    if (payload.size() > limits::payload)
+        return fail_over_limit(gossip_error::message_too_large, payload.size(), limits::payload, "answer");
     enter(now, &out);
     check_keys();
     return request_server_.finish(*this, to, wire::response_status::answered, payload);
@@ -213,6 +214,7 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
     }
     report.probed_now = prober_.is_periodic_target(row.key);
     member_view const public_view = view(at, row);
+    report.impairment = public_view.impairment();
     report.round_trip = public_view.round_trip();
     if (auto const heard = public_view.last_heard(now)) report.last_heard = now - *heard;
     report.path = *path_to(row.key);

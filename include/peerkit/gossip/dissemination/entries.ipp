@@ -15,11 +15,15 @@ namespace gossip::detail {
 PEERKIT_DECL result<void> check_own_entry(std::string_view key, std::size_t value_size, bool is_for_session,
                                           entry_totals others) noexcept {
     if (auto ok = wire::check_entry_key(key); !ok) return ok;
-    if (value_size > limits::entry_value) return fail(gossip_error::entry_too_large, value_size, "limits::entry_value");
+    if (value_size > limits::entry_value)
+        return fail_over_limit(gossip_error::entry_too_large, value_size, limits::entry_value, "limits::entry_value");
     if (others.count >= limits::own_entries)
-        return fail(gossip_error::too_many_entries, others.count, "limits::own_entries");
-    if (others.bytes + wire::entry_view::size_of(key, value_size, is_for_session) > limits::own_entry_bytes)
-        return fail(gossip_error::too_many_entries, others.bytes, "limits::own_entry_bytes");
+        return fail_over_limit(gossip_error::too_many_entries, others.count + 1, limits::own_entries,
+                               "limits::own_entries");
+    std::size_t const total = others.bytes + wire::entry_view::size_of(key, value_size, is_for_session);
+    if (total > limits::own_entry_bytes)
+        return fail_over_limit(gossip_error::too_many_entries, total, limits::own_entry_bytes,
+                               "limits::own_entry_bytes");
     return {};
 }
 

@@ -19,7 +19,8 @@ namespace gossip::detail {
 [[nodiscard]] inline result<void> check_sendable(std::string_view topic, byte_view payload,
                                                  std::size_t max_size) noexcept {
     if (auto ok = wire::check_topic(topic); !ok) return ok;
-    if (payload.size() > max_size) return fail(gossip_error::message_too_large, payload.size(), "payload");
+    if (payload.size() > max_size)
+        return fail_over_limit(gossip_error::message_too_large, payload.size(), max_size, "payload");
     return {};
 }
 

@@ -159,7 +159,8 @@ private:
 } // namespace detail
 
 PEERKIT_DECL result<loaded_state> decode_snapshot(std::string_view text) {
-    if (text.size() > max_snapshot) return fail(store_error::too_large, text.size(), "snapshot");
+    if (text.size() > max_snapshot)
+        return fail_over_limit(store_error::too_large, text.size(), max_snapshot, "snapshot");
     if (text.size() < detail::snapshot_envelope || !text.starts_with(detail::snapshot_opening)) {
         return fail(store_error::not_ours, 0, "snapshot");
     }

@@ -9,10 +9,12 @@ PEERKIT_BEGIN_NAMESPACE
 namespace store {
 
 PEERKIT_DECL result<void> check_bounds(stored_state const& state) noexcept {
-    if (state.peers.size() > max_peers) return fail(store_error::too_many, state.peers.size(), "peers");
-    if (state.settings.size() > max_settings) return fail(store_error::too_many, state.settings.size(), "settings");
+    if (state.peers.size() > max_peers)
+        return fail_over_limit(store_error::too_many, state.peers.size(), max_peers, "peers");
+    if (state.settings.size() > max_settings)
+        return fail_over_limit(store_error::too_many, state.settings.size(), max_settings, "settings");
     if (state.registries.size() > max_registries) {
-        return fail(store_error::too_many, state.registries.size(), "registries");
+        return fail_over_limit(store_error::too_many, state.registries.size(), max_registries, "registries");
     }
     std::uint64_t index = 0;
     for (auto const& [key, value] : state.settings) {

@@ -133,7 +133,8 @@ PEERKIT_DECL void partitioned_machine::list(list_client::range keys, duration ti
                                             interest is_wanted) {
     // The cursor may be the `key_after` a key of the maximum size.
     if (keys.prefix.size() > most_key || keys.first.size() > most_key + 1)
-        return done(fail(data_error::key_too_long, most_key));
+        return done(
+            fail_over_limit(data_error::key_too_long, std::max(keys.prefix.size(), keys.first.size()), most_key));
     refresh_placement();
     list_client_.list(std::move(keys), timeout, std::move(done), std::move(is_wanted));
 }
