@@ -61,9 +61,9 @@ TEST_CASE("an address has the class of its range, to the last address of it") {
              row{"192.168.0.0", private_use, local},
              row{"192.0.2.1", global_v4, global}, // documentation ranges are used on test machines
              row{"0.0.0.0", unusable, local},
-             row{"0.1.2.3", unusable, local},
+             row{"0.1.2.3", private_use, local},
              row{"224.0.0.1", unusable, local},
-             row{"240.0.0.1", unusable, local},
+             row{"240.0.0.1", private_use, local},
              row{"255.255.255.255", unusable, local},
              row{"::", unusable, local},
              row{"::1", loopback, local},
@@ -88,13 +88,14 @@ TEST_CASE("an address has the class of its range, to the last address of it") {
 
 TEST_CASE("an address that no single node can have cannot be reached") {
     for (std::string_view const text :
-         {"0.0.0.0", "0.1.2.3", "224.0.0.1", "239.255.255.255", "240.0.0.1", "255.255.255.255", "::", "ff02::1"}) {
+         {"0.0.0.0", "224.0.0.1", "239.255.255.255", "255.255.255.255", "::", "ff02::1"}) {
         CAPTURE(text);
         CHECK_FALSE(can_be_reached(at(text)));
     }
     CHECK_FALSE(can_be_reached(ip_address{}));
     for (std::string_view const text :
-         {"10.0.0.1", "127.0.0.1", "169.254.0.1", "100.115.92.1", "198.51.100.7", "::1", "fe80::1", "2001:db8::1"}) {
+         {"0.1.2.3", "240.0.0.1", "255.255.255.254", "10.0.0.1", "127.0.0.1", "169.254.0.1", "100.115.92.1",
+          "198.51.100.7", "::1", "fe80::1", "2001:db8::1"}) {
         CAPTURE(text);
         CHECK(can_be_reached(at(text)));
     }

@@ -93,7 +93,7 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, s
     copy_bytes(health_bytes, byte_span{blocks}.subspan(size + timestamps.size()));
     std::size_t const optional_size = timestamps.size() + (health == health_block{} ? 0 : health_bytes.size());
     copy_bytes(batches, byte_span{blocks}.subspan(size + optional_size));
-    auto const signed_record = [&](description const& self) {
+    auto const sign_as_is = [&](description const& self) {
         auto const sign_with = [&](byte_view included) {
             return crypto::sign_record(node.policies(), node.self().network(), self, incarnation, left, buffer,
                                        included);
@@ -104,6 +104,16 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, s
             if (auto attempt = sign_with(byte_view{blocks}.first(included))) return attempt;
         }
         return sign_with(session);
+    };
+    // Release 0.4 refuses a record whose addresses are all reserved, and advertises loopback on such a network itself.
+    auto const signed_record = [&](description const& self) {
+        auto const has_reserved = [](typed_address const& own) { return is_reserved(own.address); };
+        if (self.addresses.empty() || !std::ranges::all_of(self.addresses, has_reserved)) return sign_as_is(self);
+        description padded = self;
+        if (padded.addresses.size() == limits::addresses) padded.addresses.pop_back();
+        padded.addresses.push_back({ip_address::v4(127, 0, 0, 1), 0, address_kind::local});
+        auto record = sign_as_is(padded);
+        return record ? record : sign_as_is(self);
     };
     if (node.self().config().advertise_observed && reports_.any()) {
         description extended = node.self().config().self;
