@@ -52,8 +52,10 @@ inline constexpr std::size_t drop_reason_count = static_cast<std::size_t>(drop_r
 /// @endcode
 using dial_rule = std::function<bool(ip_endpoint const& there, discovery::provenance from)>;
 
-/// Decides which addresses of candidates a node may contact, and is the only place that decides whether a candidate is
-/// this node: it is if it has the node's id, or one of its current addresses and its port. Names prove nothing.
+/// Decides which addresses of candidates a node may contact. A candidate is this node if it has the node's id, or its
+/// port and either its first advertised address or a loopback one. Names prove nothing. The machine's other addresses
+/// may be forwarded elsewhere, as those of Kubernetes Services are, so the handshake decides about them. They are
+/// dropped only from a candidate with an id, which merely has the same address, as on a Docker bridge.
 ///
 /// The gate also refuses addresses that no node can have, and those that the host's `dial_rule` does not allow.
 /// Loopback and link-local addresses are allowed only from sources on this machine, or if this node has such an address
@@ -81,8 +83,10 @@ public:
     /// Replaces the addresses of this machine.
     PEERKIT_DECL void moved(std::vector<ip_address> own);
 
-    /// Returns true if `there` is an address of this node.
+    /// Returns true if `there` is known to lead to this node, without a handshake.
     [[nodiscard]] PEERKIT_DECL bool is_own(ip_endpoint const& there) const noexcept;
+    /// Returns true if this node advertises `there` or listens on it.
+    [[nodiscard]] PEERKIT_DECL bool is_local(ip_endpoint const& there) const noexcept;
 
     /// Returns why the node must not contact `there`, which is an address of `c`; nothing if it may.
     [[nodiscard]] PEERKIT_DECL std::optional<drop_reason> why_not(discovery::candidate const& c,

@@ -49,13 +49,12 @@ TEST_CASE("an address of another machine passes, whoever named it") {
     for (provenance p : others) CHECK(gate.why_not(from(p), at("[2001:db8::2]:9000")) == std::nullopt);
 }
 
-TEST_CASE("this node is left out by identity and by any address that it has or announces, but never by name") {
+TEST_CASE("this node is left out by identity, by its first address and by loopback, but never by name") {
     discovery::own_identity own;
     own.addresses = {*ip_address::parse("127.0.0.1"), *ip_address::parse("10.9.9.9")};
     auto const gate = gate_of({"10.0.0.1"}, own);
     auto c = from(provenance::static_list);
     CHECK(gate.why_not(c, at("10.0.0.1:9000")) == drop_reason::own_address);
-    CHECK(gate.why_not(c, at("10.9.9.9:9000")) == drop_reason::own_address);
     CHECK(gate.why_not(c, at("127.0.0.1:9000")) == drop_reason::own_address);
     CHECK(gate.is_own(at("10.0.0.1:9000")));
     // Another node on the same machine has another port.
@@ -69,6 +68,17 @@ TEST_CASE("this node is left out by identity and by any address that it has or a
     CHECK(gate.why_not(c, at("10.0.0.7:9000")) == drop_reason::own_id);
     c.id.bytes[0] = std::byte{2};
     CHECK(gate.why_not(c, at("10.0.0.7:9000")) == std::nullopt);
+}
+
+TEST_CASE("the machine's other addresses may be forwarded, so they pass unless a known node claims them") {
+    auto const gate = gate_of({"10.0.0.1", "10.96.0.77"}, {.addresses = {*ip_address::parse("172.17.0.1")}});
+    for (char const* text : {"10.96.0.77:9000", "172.17.0.1:9000"}) {
+        CAPTURE(text);
+        auto seed = from(provenance::static_list);
+        CHECK(gate.why_not(seed, at(text)) == std::nullopt);
+        seed.id.bytes[0] = std::byte{2};
+        CHECK(gate.why_not(seed, at(text)) == drop_reason::own_address);
+    }
 }
 
 TEST_CASE("what a node announces is its own until it announces something else") {
@@ -85,9 +95,9 @@ TEST_CASE("when the interfaces of the machine change, the addresses that are thi
     own.addresses = {*ip_address::parse("10.9.9.9")};
     auto gate = gate_of({"10.0.0.1"}, own);
     gate.moved({*ip_address::parse("10.9.9.10")});
-    CHECK(gate.why_not(from(provenance::dns), at("10.9.9.9:9000")) == std::nullopt);
-    CHECK(gate.why_not(from(provenance::dns), at("10.9.9.10:9000")) == drop_reason::own_address);
-    CHECK(gate.why_not(from(provenance::dns), at("10.0.0.1:9000")) == drop_reason::own_address);
+    CHECK_FALSE(gate.is_local(at("10.9.9.9:9000")));
+    CHECK(gate.is_local(at("10.9.9.10:9000")));
+    CHECK(gate.is_local(at("10.0.0.1:9000")));
 }
 
 TEST_CASE("addresses nobody can be called at are unusable, whoever named them") {

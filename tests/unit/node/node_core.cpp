@@ -663,15 +663,16 @@ TEST_CASE("a candidate follows its peer's new addresses") {
     CHECK(s.count(event_kind::peer_found) == 1);
 }
 
-TEST_CASE("the machine's own addresses and those that the dial rule forbids are not candidates") {
+TEST_CASE("another node's claim to an address of this machine, and what the dial rule forbids, are not candidates") {
     auto o = node_options(quiet());
     o.own.addresses = {ip_address::v4(192, 168, 1, 7)};
     o.may_dial = [](ip_endpoint const& endpoint, provenance) { return endpoint.address != address_of(8).address; };
     node_stage s{o};
     candidate named = candidate_at(address_of(5));
     named.name = named.name.cut("me.example.org");
-    s.discover({candidate_at({ip_address::v4(192, 168, 1, 7), 9000}), named, candidate_at(address_of(8)),
-                candidate_at(address_of(9))});
+    candidate on_same_bridge = candidate_at({ip_address::v4(192, 168, 1, 7), 9000});
+    on_same_bridge.id.bytes[0] = std::byte{7};
+    s.discover({on_same_bridge, named, candidate_at(address_of(8)), candidate_at(address_of(9))});
     CHECK(s->candidate_count() == 2);
     CHECK(s.contacted() == std::set<ip_endpoint>{address_of(5), address_of(9)}); // a name proves nothing
     CHECK(s->candidates().dropped(drop_reason::own_address) == 1);

@@ -102,7 +102,8 @@ PEERKIT_DECL void address_book::heard(member& row, announced_address const& from
 }
 
 PEERKIT_DECL void address_book::answered(member& row, ip_endpoint const& where) const noexcept {
-    if (auto const at = row.several ? row.record().index_of(where) : std::nullopt) use(row, *at);
+    // An address that this node has too, such as that of a load balancer, may lead elsewhere next time.
+    if (auto const at = row.several && !is_self(where) ? row.record().index_of(where) : std::nullopt) use(row, *at);
     prove(row, where);
 }
 

@@ -29,6 +29,10 @@ PEERKIT_DECL void candidate_gate::advertised(node_id const& id, description cons
 PEERKIT_DECL void candidate_gate::moved(std::vector<ip_address> own) { own_.addresses = std::move(own); }
 
 PEERKIT_DECL bool candidate_gate::is_own(ip_endpoint const& there) const noexcept {
+    return (!places_.empty() && places_.front() == there) || (there.address.is_loopback() && is_local(there));
+}
+
+PEERKIT_DECL bool candidate_gate::is_local(ip_endpoint const& there) const noexcept {
     return places_.contains(there) || own_.is_me(there);
 }
 
@@ -43,7 +47,7 @@ PEERKIT_DECL std::optional<drop_reason> candidate_gate::why_unusable(discovery::
                                                                      ip_endpoint const& there) const noexcept {
     if (own_.is_me(c.id)) return drop_reason::own_id;
     if (!there || !discovery::is_unicast(there.address)) return drop_reason::unusable;
-    if (is_own(there)) return drop_reason::own_address;
+    if (c.id ? is_local(there) : is_own(there)) return drop_reason::own_address;
     if (trust_of(c.source) != trust::user && !may_be_remote(there.address, c.source)) return drop_reason::not_remote;
     return std::nullopt;
 }

@@ -159,6 +159,8 @@ private:
     /// Returns the member last found at a candidate, if it is live and is not this node.
     [[nodiscard]] PEERKIT_DECL static std::optional<gossip::member_view> member_of(
         gossip::engine_core const& engine, known_candidate const& candidate) noexcept;
+    /// Whether an address is this node's own and, unless that is certain, a handshake there has reached this node.
+    [[nodiscard]] PEERKIT_DECL bool is_self(ip_endpoint const& where) const noexcept;
     /// Whether another live member announces this address.
     [[nodiscard]] PEERKIT_DECL bool is_announced(gossip::engine_core const& engine,
                                                  ip_endpoint const& where) const noexcept;

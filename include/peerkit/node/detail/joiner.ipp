@@ -189,7 +189,7 @@ PEERKIT_DECL void joiner::dial_due_candidates(context const& node) {
     guess.source = discovery::provenance::stored;
     auto const try_address = [&](ip_endpoint const& where) {
         known_candidate* const candidate = candidates_.find(where);
-        if (gate_.is_own(where) || (candidate == nullptr && gate_.why_not(guess, where))) return;
+        if (candidate != nullptr ? gate_.is_own(where) : gate_.is_local(where) || gate_.why_not(guess, where)) return;
         if (candidate != nullptr && is_refused(node.engine, *candidate)) return candidates_.set_due(*candidate, never);
         // A TCP join exchanges the full state, so only a node that is alone starts any, and only a few at a time.
         bool const may_join = alone && joins_in_flight_ < schedule_.parallel_joins && !node.engine.is_joining(where);
@@ -213,6 +213,8 @@ PEERKIT_DECL bool joiner::dial_unannounced(context const& node, known_candidate 
                                        node.now - candidate.last.when < response_ttl;
         if (!is_listed || has_just_answered || is_announced(node.engine, known.where) || gate_.is_own(known.where))
             continue;
+        // Multicast DNS lists every member's link-local address. Using it would make both nodes advertise theirs.
+        if (known.where.address.is_link_local() && known.named == provenance_set{discovery::provenance::mdns}) continue;
         dial(node, known.where, dial_mode::hello);
         has_dialled = true;
     }

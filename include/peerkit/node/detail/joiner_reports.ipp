@@ -5,10 +5,21 @@
 
 #include <peerkit/node/detail/joiner.hpp>
 
+#include <algorithm>
 #include <string>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace node::detail {
+
+PEERKIT_DECL bool joiner::is_self(ip_endpoint const& where) const noexcept {
+    auto const has_reached_self = [&](known_place const& known) {
+        return known.where == where && known.why == gossip::contact_error::is_this_node;
+    };
+    auto const was_tried = [&](known_candidate const& candidate) {
+        return std::ranges::any_of(candidate.places, has_reached_self);
+    };
+    return gate_.is_own(where) || (gate_.is_local(where) && candidates_.any_at(where, was_tried));
+}
 
 PEERKIT_DECL discovery::candidate_status joiner::status_of(gossip::engine_core const& engine,
                                                            discovery::candidate const& seed) const noexcept {
@@ -17,7 +28,7 @@ PEERKIT_DECL discovery::candidate_status joiner::status_of(gossip::engine_core c
     if (expected && !expected->is_self() && expected->reachable()) return member;
     auto status = dropped;
     for (ip_endpoint const& where : seed.addresses) {
-        if (gate_.why_unusable(seed, where)) continue;
+        if (gate_.why_unusable(seed, where) || is_self(where)) continue;
         // A member behind NAT answers at an address that it does not announce.
         auto const has_answered = [&](known_candidate const& candidate) {
             return candidate.proven_place != known_candidate::no_place &&
@@ -39,7 +50,7 @@ PEERKIT_DECL discovery_report joiner::explain(gossip::engine_core const& engine,
             row.last = known.last;
             row.why = known.why && is_closed_by_peer(*known.why) ? gossip::contact_error::closed_unanswered : known.why;
             auto const* const hint = engine.other_networks().find(known.where, now);
-            if (gate_.is_own(known.where)) {
+            if (is_self(known.where)) {
                 row.dropped = drop_reason::own_address;
             } else if (is_announced(engine, known.where)) {
                 row.last = call_result::answered;

@@ -140,12 +140,17 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     ip_address const& bound = listening.address;
     ip_family const family = sockets && sockets->dual() ? ip_family::none : bound.family();
     std::vector<interface_address> interfaces;
-    if (bound.is_unspecified()) {
-        auto listed = list_interfaces();
-        if (!listed) return fail(listed.error());
-        interfaces = std::move(*listed);
-    }
     bool const auto_addresses = config.self.addresses.empty();
+    if (bound.is_unspecified()) {
+        if (auto listed = list_interfaces()) {
+            interfaces = std::move(*listed);
+        } else if (auto_addresses) {
+            return fail(net_error::interfaces_unknown, listed.error().position(),
+                        "name this machine's address with --advertise or self.addresses, or allow AF_NETLINK sockets");
+        } else {
+            config.follow_interfaces = false; // a sandbox may forbid netlink, and the addresses are known anyway
+        }
+    }
     std::vector<typed_address> advertised = config.self.addresses;
     if (auto_addresses) {
         advertised = bound.is_unspecified()
