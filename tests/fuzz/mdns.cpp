@@ -53,6 +53,7 @@ struct world {
     time_point now{};
     std::size_t links = 1;
     std::size_t sent = 0;
+    bool is_on_link = true;      ///< the sender of the latest packet
     std::vector<std::byte> last; ///< what was sent last, to be heard again
 
     void link_up(std::size_t count) {
@@ -66,6 +67,7 @@ struct world {
         return [this](discovery::mdns_destination const& to, byte_view bytes) {
             ++sent;
             require(to.nic == 1 || to.nic == 2);
+            require(!to.to || is_on_link); // a unicast answer to another subnet could leave the link
             require(bytes.size() <= discovery::mdns_send_limit);
             require(wire::dns_message_view::parse(bytes).has_value());
             last.assign(bytes.begin(), bytes.end());
@@ -74,9 +76,10 @@ struct world {
     void receive(byte_view packet, discovery::mdns_origin const& origin) {
         // One packet can make a responder take its names back on every link, answer one asker and answer each link.
         sent = 0;
+        is_on_link = origin.on_link;
         published.receive(packet, origin, now, sender());
         require(sent <= 1 + 2 * links);
-        if (!origin.on_link) require(sent == 0 || published.next_deadline() > now);
+        if (!origin.on_link && !origin.multicast) require(sent == 0 || published.next_deadline() > now);
         browsing.receive(packet, origin, now, sender());
         check();
     }

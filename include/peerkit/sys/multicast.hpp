@@ -100,7 +100,7 @@ public:
             read_hop_limit(c, got);
         });
         got.nic = info.nic;
-        got.to_group = info.local.is_multicast();
+        got.to_group = info.local == at_.group.address; // other groups may be routed
         return 0;
     }
 

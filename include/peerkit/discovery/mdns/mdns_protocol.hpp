@@ -57,14 +57,15 @@ struct mdns_origin {
     bool loopback = false; ///< received on the loopback interface
 };
 
-/// Returns true if questions from there are answered: the sender is on the local network.
+/// Returns true if questions from there are answered: the sender is on the local link. Routers do not forward the
+/// group, so whatever is sent to it is local, even from another subnet (RFC 6762, 11).
 [[nodiscard]] constexpr bool may_be_answered(mdns_origin const& origin) noexcept {
-    return origin.on_link && static_cast<bool>(origin.from);
+    return (origin.multicast || origin.on_link) && static_cast<bool>(origin.from);
 }
-/// Returns true if answers from there are accepted: the sender is on the local network and uses `port`, and a packet to
+/// Returns true if answers from there are accepted: the sender is on the local link and uses `port`, and a packet to
 /// this host only has the hop limit `mdns_hop_limit`.
 [[nodiscard]] constexpr bool may_be_believed(mdns_origin const& origin, std::uint16_t port) noexcept {
-    return origin.on_link && origin.from.port == port && (origin.multicast || origin.hop_limit == mdns_hop_limit);
+    return origin.from.port == port && (origin.multicast || (origin.on_link && origin.hop_limit == mdns_hop_limit));
 }
 
 /// Where to send a packet.

@@ -225,11 +225,10 @@ private:
         store_big(word.data(), random());
         return "peerkit-" + to_hex(word);
     }
-    /// What is published of a link's addresses: link-local ones only if there is nothing else.
+    /// What is published of a link's addresses: all that fit (RFC 6762, 6.2), and link-local ones last.
     [[nodiscard]] static std::vector<ip_address> published(std::span<ip_address const> from) {
         std::vector<ip_address> chosen;
         for (bool const link_local : {false, true}) {
-            if (link_local && !chosen.empty()) break;
             for (ip_address const& a : from) {
                 if (!a || a.is_unspecified() || a.is_multicast() || a.is_link_local() != link_local) continue;
                 auto const family = std::count_if(chosen.begin(), chosen.end(),
@@ -339,7 +338,8 @@ private:
         mdns_record_mask for_all = 0, for_one = 0;
         auto questions = query.questions();
         for (wire::dns_question q; questions.next(q);) {
-            (q.wants_unicast() ? for_one : for_all) |= records_.answer(q, on.addresses);
+            // A unicast answer to another subnet could leave the link, towards a forged source address.
+            (q.wants_unicast() && origin.on_link ? for_one : for_all) |= records_.answer(q, on.addresses);
         }
         mdns_record_mask const known = known_answers(on, query);
         if (query.question_count() == 0) return take_back(on, known, origin.from.address);
@@ -347,7 +347,7 @@ private:
 
         if (origin.from.port != port_) {
             mdns_record_mask const answers = (for_all | for_one) & ~nsec & 0xffU;
-            if (answers != 0) unicast(on, answers, query, origin.from, true, now, send);
+            if (answers != 0 && origin.on_link) unicast(on, answers, query, origin.from, true, now, send);
             return;
         }
         for_all = static_cast<mdns_record_mask>(for_all & ~known);

@@ -364,7 +364,7 @@ TEST_CASE("one instance on two links is one, with the addresses of both") {
 TEST_CASE("answers from beyond the link or from elsewhere than a responder are not believed") {
     alone a;
     mdns_origin o = origin_of(5);
-    o.on_link = false;
+    o.on_link = o.multicast = false;
     a.hear(saying({}), o);
     o = origin_of(5);
     o.from.port = 40000;

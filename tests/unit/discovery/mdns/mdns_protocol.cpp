@@ -19,6 +19,8 @@ TEST_CASE("only neighbours are answered") {
     mdns_origin origin{.nic = 1, .from = {ip_address::v4(10, 0, 0, 1), 40000}, .on_link = true};
     CHECK(may_be_answered(origin));
     origin.on_link = false;
+    CHECK(may_be_answered(origin)); // routers do not forward the group
+    origin.multicast = false;
     CHECK_FALSE(may_be_answered(origin));
     origin = {.nic = 1, .on_link = true};
     CHECK_FALSE(may_be_answered(origin)); // from nowhere
@@ -30,6 +32,9 @@ TEST_CASE("only what a responder on the link has sent is believed") {
     CHECK_FALSE(may_be_believed(good, 5354));
     mdns_origin o = good;
     o.on_link = false;
+    CHECK(may_be_believed(o, 5353));
+    o.multicast = false;
+    o.hop_limit = 255;
     CHECK_FALSE(may_be_believed(o, 5353));
     o = good;
     o.multicast = false; // routers forward it

@@ -270,13 +270,27 @@ TEST_CASE("questions about others, of other classes, and broken packets are pass
 TEST_CASE("nobody beyond the link gets an answer") {
     settled s;
     mdns_origin far = from_port(40000);
-    far.on_link = false;
+    far.on_link = far.multicast = false;
     s.ask(query({{service}}), far);
     far.from.port = discovery::mdns_port;
     s.ask(query({{service}}), far);
     s.ask(query({{service, dns_type::ptr, true}}), far);
     s.net.run_for(5s);
     CHECK(s.net.log.empty());
+}
+
+TEST_CASE("another subnet of the link is answered through the group, and never by unicast") {
+    settled s;
+    mdns_origin neighbour = from_port(40000);
+    neighbour.on_link = false;
+    s.ask(query({{service}}), neighbour);
+    s.net.run_for(2s);
+    CHECK(s.net.log.empty());
+    neighbour.from.port = discovery::mdns_port;
+    s.ask(query({{service, dns_type::ptr, true}}), neighbour);
+    s.net.run_for(2s);
+    REQUIRE(s.net.log.size() == 1);
+    CHECK_FALSE(s.net.log[0].to);
 }
 
 TEST_CASE("an answer that the asker has for at least half of its life is left out") {
@@ -512,7 +526,7 @@ TEST_CASE("our own packets, other records and goodbyes are no conflicts, nor is 
     auto const claim = response(
         [&](wire::dns_writer& out) { REQUIRE(out.service({s.instance, 120}, {0, 0, 1, name("other.local")})); });
     auto far = origin_of(3);
-    far.on_link = false;
+    far.on_link = far.multicast = false;
     s.ask(claim, far);
     s.ask(claim, from_port(40000)); // no responder speaks from there
     auto routed = origin_of(3);
@@ -642,16 +656,13 @@ TEST_CASE("another text is announced under the same name, one that cannot be cha
     CHECK(s.net.log.size() == 2);
 }
 
-TEST_CASE("link-local addresses are published only where there are no others") {
+TEST_CASE("link-local addresses are published beside the others") {
     settled s;
     std::vector<mdns_interface> interfaces{{interface_index, {ip_address::parse("fe80::1").value(), address_of(0)}}};
     s.one.set_interfaces(interfaces, s.net.now);
     s.net.run_for(5s);
-    CHECK(s.net.log.empty()); // nothing has changed
-    interfaces[0].addresses.pop_back();
-    s.one.set_interfaces(interfaces, s.net.now);
-    s.net.run_for(5s);
     REQUIRE(s.net.log.size() == 2);
+    CHECK(s.net.log[0].count(s.machine, dns_type::a) == 1);
     CHECK(s.net.log[0].count(s.machine, dns_type::aaaa) == 1);
 }
 
