@@ -79,10 +79,8 @@ public:
                                                           peerkit::registry::registrant const&) const {
         using namespace peerkit;
         using registry::client_task;
-        if (reply.status >= 500) // this server has a problem; another one may do
-            return registry::refused{discovery::discovery_error::server_failed, {}, {}, true};
         if (reply.status >= 400)
-            return registry::refused{discovery::discovery_error::unavailable, reply.body, {}, false};
+            return registry::refused{{discovery::discovery_error::http_refused, reply.status}, reply.body};
         if (task == client_task::leave) return registry::gone{};
         if (task != client_task::list) return registry::known{};
         registry::listed all;

@@ -37,7 +37,7 @@ SELF_EXPLANATORY_ERRORS = {
         bad_check_url bad_check_options handler_failed send_failed""",
     "gossip": """bad_signature refused_by_handler short_id_taken stale too_many_streams stream_protocol stream_timed_out
         stream_refused stream_too_large stream_unproven other_node_answers not_running no_such_request member_revoked""",
-    "contact": "not_connected is_this_node older_version newer_version",
+    "contact": "not_connected is_this_node older_version newer_version speaks_http other_protocol",
     "data": "name_in_use key_too_long too_many_subscriptions other_run malformed busy write_is_late too_many_watchers stream_closed",
     "crypto": """unavailable bad_key_length bad_key_text key_id_collision no_key forged bad_signature key_file_missing
         key_file_exists key_file_not_regular key_file_malformed key_file_io""",
@@ -45,7 +45,7 @@ SELF_EXPLANATORY_ERRORS = {
         not_json not_an_object wrong_type trailing_bytes too_large too_deep left_out bad_entry bad_option bad_pattern
         bad_range missing_option unexpected_answer stalled nobody_found fewer_found filtered_out all_failed stale_answer
         other_document coroutine_threw certificate_missing certificate_refused not_tls tls_failed
-        token_without_server not_shared_by_mdns no_yaml_reader""",
+        token_without_server not_shared_by_mdns no_yaml_reader too_many""",
     "store": """unusable not_directory not_regular not_json bad_field too_large too_many too_long bad_text bad_record
         incarnation_back damaged busy database_failed threw""",
     "registry": """malformed bad_query not_found method_not_allowed too_large timed_out bad_record bad_proof mismatch

@@ -147,7 +147,7 @@ class Sources(unittest.TestCase):
         for body, options, sentence, notice in (
             ('echo 192.0.2.1; echo "no access" >&2; exit 3', "", "exited with an error: exit status 3", "says: no access"),
             ("exec sleep 1000", "run_timeout=300ms", "operation timed out after 300 ms", ""),
-            ("exec yes 192.0.2.1", "", "larger than the limit", ""),
+            ("exec yes 192.0.2.1", "", "more than the limit of", ""),
         ):
             with self.subTest(body=body):
                 run = look(f'command run="{self.program(body)}" {options}')

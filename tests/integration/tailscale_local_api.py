@@ -212,7 +212,7 @@ class Misbehaviour(Api):
             "a list": (whole(b"[]"), "not an object"),
             "two documents": (whole(self.GOOD + b"{}"), "text follows"),
             "more than it says": (head(Content_Length=10) + self.GOOD, "not valid JSON"),
-            "lying chunks": (head(Transfer_Encoding="chunked") + b"ffffffffffffffff\r\n{", "larger than the limit"),
+            "lying chunks": (head(Transfer_Encoding="chunked") + b"ffffffffffffffff\r\n{", "too large"),
         }
         for name, (text, phrase) in wrong.items():
             with self.subTest(name):
@@ -233,9 +233,9 @@ class Misbehaviour(Api):
                 sent.append(turn)
 
         node = self.asks(self.serve(flood))
-        self.logs(node, "larger than the limit")
+        self.logs(node, "too large")
         # The length alone is enough; without one, the limit is.
-        self.logs(node, "warning", "larger than the limit", "tailscale is not ready")
+        self.logs(node, "warning", "too large", "tailscale is not ready")
         until(lambda: 2 in sent, "it tries again", node)
         self.assertLess(sent.count(1), 4)
         until(lambda: 32 <= sent.count(2) < 40, "it reads up to the limit", node)
@@ -325,7 +325,7 @@ class Command(Api):
             'cat GOOD; echo; echo "Warning: client version"': ("text follows", "Warning: client version"),
             "true": ("the document is empty",),
             "kill -9 $$": ("the program exited with an error: exit status 137",),
-            "yes": ("larger than the limit",),
+            "yes": ("too large",),
         }  # fmt: skip
         for script, phrases in wrong.items():
             with self.subTest(script):

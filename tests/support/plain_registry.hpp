@@ -102,13 +102,11 @@ struct plain_protocol {
         }
         if (what == "lost") return registry::lost{};
         if (what == "gone") return registry::gone{};
-        if (what == "no")
-            return registry::refused{discovery::discovery_error::bad_option, std::string{rest}, {}, false};
+        if (what == "no") return registry::refused{discovery::discovery_error::bad_option, std::string{rest}};
         if (what == "busy") {
-            return registry::refused{
-                discovery::discovery_error::server_failed, {}, std::chrono::seconds{number()}, true};
+            return registry::refused{discovery::discovery_error::server_failed, {}, std::chrono::seconds{number()}};
         }
-        return registry::refused{discovery::discovery_error::bad_reply, {}, {}, true};
+        return registry::refused{discovery::discovery_error::bad_reply};
     }
     void forget() { lease.clear(); }
 };

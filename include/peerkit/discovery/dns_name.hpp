@@ -56,8 +56,8 @@ public:
     /// Makes the strategy.
     ///
     /// @par Errors
-    /// `missing_option` if there are no names; `bad_entry` with the index of an invalid name; `too_large` with the
-    /// number of names; `bad_option` with the name of an option that must not be 0.
+    /// `missing_option` if there are no names; `bad_entry` with the index of an invalid name; `too_large` above
+    /// `max_names`; `bad_option` with the name of an option that must not be 0.
     [[nodiscard]] PEERKIT_DECL static result<dns_name> create(dns_name_options options);
 
     /// Implements `DiscoveryStrategy`.

@@ -74,8 +74,8 @@ public:
     /// Makes the strategy.
     ///
     /// @par Errors
-    /// `bad_pattern` with the offset; `bad_range`; `missing_option` ("pattern" or "domain"); `too_large` with the
-    /// number of names; `bad_option` with the name of an option that must not be 0, or "pattern" if `prefix` or
+    /// `bad_pattern` with the offset; `bad_range`; `missing_option` ("pattern" or "domain"); `too_large` above
+    /// `max_names`; `bad_option` with the name of an option that must not be 0, or "pattern" if `prefix` or
     /// `domain` is set, too.
     [[nodiscard]] PEERKIT_DECL static result<dns_pattern> create(dns_pattern_options options);
 

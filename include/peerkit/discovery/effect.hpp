@@ -90,6 +90,7 @@ struct environment_value {
 struct resolved {
     std::vector<ip_address> addresses{};    ///< at least one
     std::optional<duration> time_to_live{}; ///< the shortest of all records; none if the resolver does not report it
+    std::optional<error> dns_failure{}; ///< why DNS gave no answer, if the addresses are only those of the hosts file
 };
 /// One SRV record (RFC 2782).
 struct service_record {
@@ -282,7 +283,8 @@ struct resolve_name {
     std::string host{};
     duration timeout = std::chrono::seconds{5}; ///< for one try
     address_families families = address_families::both;
-    unsigned tries = 1; ///< the lookup takes at most `tries` times `timeout`
+    unsigned tries = 1;    ///< the lookup takes at most `tries` times `timeout`
+    bool needs_all = true; ///< false: any address will do, so a name in the hosts file waits only briefly for DNS
     [[nodiscard]] friend bool operator==(resolve_name const&, resolve_name const&) = default;
 };
 

@@ -7,6 +7,7 @@
 #include <peerkit/detail/config.hpp>
 
 #include <cstdint>
+#include <string>
 
 PEERKIT_BEGIN_NAMESPACE
 
@@ -15,7 +16,7 @@ namespace discovery {
 /// Errors of discovery. The position of an error is 0 unless its description says something else.
 enum class discovery_error : std::uint16_t {
     // I/O that a strategy asked for has failed.
-    unavailable = 1,  ///< The socket, file or program cannot be used; position: the system's error code.
+    unavailable = 1,  ///< An I/O operation failed; position: the system's error code, if any; field: what failed.
     timed_out,        ///< No answer came in time; position: the time limit in milliseconds.
     command_failed,   ///< The program ended with an error; position: its exit status.
     http_refused,     ///< The server answered with an HTTP error; position: the status.
@@ -33,8 +34,8 @@ enum class discovery_error : std::uint16_t {
     not_an_object,  ///< The JSON value is not an object.
     wrong_type,     ///< A field has the wrong JSON type; field: its name.
     trailing_bytes, ///< Text follows the JSON document; position: its offset.
-    too_large,      ///< The document or list is larger than the limit; position: its size or, while reading, the limit.
-    too_deep,       ///< The document is nested too deeply; position: the offset.
+    too_large,      ///< The document or list is larger than the limit; position: `error_detail::excess`.
+    too_deep,       ///< The document is nested too deeply; position: `error_detail::excess`.
 
     // The content of a valid document.
     not_running, ///< The daemon is not connected: stopped, logged out or starting.
@@ -70,6 +71,8 @@ enum class discovery_error : std::uint16_t {
     token_without_server, ///< A registry client has a token or password, but no named server to send it to.
     not_shared_by_mdns,   ///< A filter needs a name or label that multicast DNS does not publish.
     no_yaml_reader,       ///< A peer list is in YAML or JSON, but the option `yaml` is not set.
+
+    too_many, ///< Too many requests or services at once; position: `error_detail::excess`; field: which.
 };
 
 } // namespace discovery
@@ -81,7 +84,7 @@ struct domain_of<discovery::discovery_error> {
     using enum error_detail;
     static constexpr detail::error_row<discovery::discovery_error> rows[]{
         {{}, "unknown discovery error"},
-        {unavailable, "the socket, file or program cannot be used", system_code},
+        {unavailable, "an I/O operation failed", system_code},
         {timed_out, "the operation timed out", milliseconds},
         {command_failed, "the program exited with an error", exit_status},
         {http_refused, "the server returned an error", http_status},
@@ -97,8 +100,8 @@ struct domain_of<discovery::discovery_error> {
         {not_an_object, "the JSON value is not an object"},
         {wrong_type, "a field of the JSON document has the wrong type"},
         {trailing_bytes, "text follows the JSON document"},
-        {too_large, "the document is larger than the limit", count},
-        {too_deep, "the document is nested deeper than the limit"},
+        {too_large, "the input is too large", excess},
+        {too_deep, "the input is nested too deeply", excess},
         {not_running, "the daemon is not connected", internal},
         {left_out, "some of the listed peers cannot be contacted", count},
         {bad_entry, "an entry of the list is not an endpoint", index},
@@ -130,6 +133,7 @@ struct domain_of<discovery::discovery_error> {
                              "see upgrade step \"Multicast DNS\""},
         {no_yaml_reader, "YAML and JSON peer lists need libyaml: build with peerkit::yaml, and set the option yaml to "
                          "discovery::libyaml; see upgrade step \"Peer list formats\""},
+        {too_many, "too many at once", excess},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("discovery");
     static constexpr error_domain const& get() noexcept { return domain; }
@@ -139,11 +143,23 @@ namespace discovery::detail {
 
 /// Returns the error of a strategy's `create`; see `error::within` for `scope`.
 [[nodiscard]] constexpr tl::unexpected<error> refuse(char const* scope, error const& why) noexcept {
+    // A scoped error has no room for both a size and its limit.
+    if (why == discovery_error::too_large) return fail(discovery_error::too_large, why.position(), scope);
     return fail(why.within(scope));
 }
 /// Returns `bad_option` from a strategy's `create`.
 [[nodiscard]] constexpr tl::unexpected<error> refuse_option(char const* scope, char const* field) noexcept {
     return refuse(scope, {discovery_error::bad_option, 0, field});
+}
+
+/// Returns the message of an error for a status report, without the domain. The sentence of `unavailable` gives way to
+/// the cause: "Connection refused (connect)".
+[[nodiscard]] inline std::string cause_of(error const& why) {
+    std::string const field{why.field()};
+    if (why != discovery_error::unavailable || (!why.system_code() && field.empty()))
+        return why.message().substr(why.domain().size() + 2);
+    if (!why.system_code()) return field;
+    return why.system_code().message() + (field.empty() ? "" : " (" + field + ")");
 }
 
 } // namespace discovery::detail

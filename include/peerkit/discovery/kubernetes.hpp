@@ -94,6 +94,7 @@ private:
     endpoint_slices slices_;
     time_point retry_at_ = time_point::min(); ///< from `Retry-After`: no request is sent before this time
     unsigned retry_status_ = 0;               ///< the HTTP status that came with it
+    std::string retry_reason_;                ///< and the server's explanation
 };
 
 static_assert(check_strategy<kubernetes>());

@@ -44,7 +44,7 @@ namespace discovery {
 /// Makes the strategy that a text describes, with the providers of `standard_providers`.
 ///
 /// @par Errors
-/// Those of `provider_table::make`. Their position is an offset in `text`.
+/// Those of `provider_table::make`.
 /// @par Example
 /// @code
 /// config.discovery = discovery::make_strategy("first_of(mdns, dns_name names=peers.example.org)", {.port = 9000});

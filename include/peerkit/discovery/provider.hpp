@@ -56,8 +56,8 @@ struct provider_limits {
 ///   double quotes, in which a backslash precedes each quote and backslash.
 ///
 /// @par Errors
-/// `empty`, `bad_character`, `unclosed_bracket`, `duplicate_key`, `missing_option` ("provider"); `too_deep` and
-/// `too_large` if the text exceeds `provider_limits`. Their position is an offset in `text`.
+/// `empty`, `bad_character`, `unclosed_bracket`, `duplicate_key`, `missing_option` ("provider"), each with an offset in
+/// `text`; `too_deep` and `too_large` if the text exceeds `provider_limits`.
 /// @par Example
 /// @code
 /// auto how = discovery::parse_provider("first_of(tailscale, dns_pattern prefix=db domain=example.org) keep=1h");

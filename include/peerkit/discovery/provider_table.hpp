@@ -102,8 +102,8 @@ public:
     /// Makes a strategy from text.
     ///
     /// @par Errors
-    /// Those of `parse_provider`, of `check` and of the strategy itself. Their position is an offset in the text, their
-    /// field is the key.
+    /// Those of `parse_provider`, of `check` and of the strategy itself. Their position is an offset in the text and
+    /// their field is the key, unless `error::detail()` says that a limit was exceeded.
     /// @{
     [[nodiscard]] PEERKIT_DECL result<any_strategy> make(std::string_view text, strategy_context const& context) const;
     [[nodiscard]] PEERKIT_DECL result<any_strategy> make(provider_text const& strategy,

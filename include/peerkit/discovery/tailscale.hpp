@@ -172,9 +172,10 @@ private:
     tailscale_status status_;
     tailscale_status read_; ///< swapped with `status_` once it is known to be good
     std::optional<error> last_error_;
-    std::vector<notice> told_; ///< with the next step
-    std::string missing_;      ///< sources that are not there
-    std::string told_waiting_; ///< why this run waits, as last reported
+    std::vector<notice> told_;      ///< with the next step
+    std::optional<notice> refusal_; ///< the first explanation that a source has given in this try
+    std::string missing_;           ///< sources that are not there
+    std::string told_waiting_;      ///< why this run waits, as last reported
     std::array<std::uint32_t, peer_drop_count> told_dropped_{};
     std::vector<source> sources_; ///< in the order in which they are asked
     std::size_t source_ = 0;

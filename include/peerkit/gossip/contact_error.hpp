@@ -44,6 +44,8 @@ enum class contact_error : std::uint16_t {
     older_release,         ///< The other node runs a release before 0.4, which cannot share a cluster with this one.
     table_full,            ///< The other node's member table has no room for this node.
     no_direct_path,        ///< A live member answers only through other members.
+    speaks_http,           ///< The other side answered with HTTP, so the port is not a gossip port.
+    other_protocol,        ///< The other side answered with something else that is not a peerkit frame.
 };
 
 } // namespace gossip
@@ -78,6 +80,8 @@ struct domain_of<gossip::contact_error> {
         {table_full, "has no room for another member: raise max_members (--expect-members) on every node"},
         {no_direct_path, "answers only through other members, so requests to it fail; check the routes and firewalls "
                          "between this node and that member"},
+        {speaks_http, "speaks HTTP, so it is not a peerkit gossip port: use the node's gossip port, not its API port"},
+        {other_protocol, "answers in another protocol, so it is not a peerkit gossip port: correct the port"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("contact");
     static constexpr error_domain const& get() noexcept { return domain; }

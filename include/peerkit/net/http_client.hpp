@@ -23,7 +23,7 @@ namespace net {
 /// The settings of an `http_client`.
 struct http_client_options {
     std::size_t workers = 8;        ///< the number of requests that run at a time
-    std::size_t most_waiting = 256; ///< requests that may wait for their turn; others fail with `unavailable` (EAGAIN)
+    std::size_t most_waiting = 256; ///< requests that may wait for their turn; others fail with `too_many`
     /// How long an idle connection is kept for another GET request to the same server. Zero: connections are not kept.
     std::chrono::milliseconds keep_alive{3'000};
 };

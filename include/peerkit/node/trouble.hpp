@@ -58,7 +58,8 @@ struct trouble {
 [[nodiscard]] constexpr bool is_lasting(error const& why) noexcept {
     using enum gossip::contact_error;
     return why == closed_unanswered || why == other_network_key || why == other_network_name || why == other_is_open ||
-           why == other_is_closed || why == older_release || why == table_full;
+           why == other_is_closed || why == older_release || why == table_full || why == speaks_http ||
+           why == other_protocol;
 }
 
 /// Returns true if any of the sources is expected to list only this network's members: the user, DNS or a registry.

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/explain.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rng.hpp>
@@ -41,12 +42,12 @@ namespace registry {
 /// `etcd` or `consul`.
 ///
 /// Each run reads the list of nodes, and registers this node or renews its registration when that is due. The next run
-/// begins early when the list or this node's announcement changes. If a registry does not answer, the client asks the
-/// next one: first the one that worked last, then one on this machine if none is configured, the addresses of
+/// begins early when the list or this node's announcement changes. If a registry refuses or does not answer, the client
+/// asks the next one: first the one that worked last, then one on this machine if none is configured, the addresses of
 /// `tnr.DOMAIN`, the configured ones, and those that members use. Only the configured ones receive the token.
 ///
-/// If no registry answers, the run returns the last good list and reports a notice. A list that has lost more than half
-/// of its nodes is used only if a second request confirms it.
+/// If none accepts a request, every run reports their explanations until one does, and returns the last good list. A
+/// list that has lost more than half of its nodes is used only if a second request confirms it.
 ///
 /// @par Example
 /// @code
@@ -150,7 +151,8 @@ public:
 private:
     struct trouble {
         error what = discovery::discovery_error::unavailable;
-        std::string text{}; ///< empty: there is none
+        std::string text{};        ///< empty: there is none
+        bool is_explained = false; ///< the text has the words of a registry that was not merely guessed
     };
     enum class phase : std::uint8_t { idle, preparing, listing, naming, telling, writing, leaving };
     static constexpr ticket announcement_ticket = 0, token_ticket = 1, lookup_ticket = 2, main_ticket = 3,
@@ -182,6 +184,8 @@ private:
         at_ = 0;
         if (now < ask_at_) return finish(now);
         round_ = search_.servers().order(now);
+        write_only_.clear();
+        refusals_.clear();
         if (round_.empty()) return nobody_answered(now);
         list_at_ = nodes_.list_from(now, rng_);
         return list_at_ > now ? listing_done(step::wait(), now) : list(now);
@@ -234,18 +238,14 @@ private:
         if (task != client_task::watch) made->timeout = options_.request_timeout;
         return made;
     }
-    /// Returns what a reply means. A missing or unsuitable reply counts as a refusal, and another registry is asked:
-    /// except for a list that is too large, because it would be too large there as well.
+    /// Returns what a reply means. A missing or unsuitable reply counts as a refusal.
     [[nodiscard]] client_answer meaning(client_task task, outcome got, server_address const& which) {
         auto* const reply = std::get_if<discovery::http_reply>(&got);
-        if (reply == nullptr) {
-            error const why = discovery::why_not(got);
-            return refused{why, {}, {}, why != discovery::discovery_error::too_large};
-        }
+        if (reply == nullptr) return refused{discovery::why_not(got)};
         std::string const moved_to = reply->status / 100 == 3 ? first_words(reply->header("location")) : "";
         client_answer meant = protocol_.answer(task, std::move(*reply), who(which));
         if (auto* const no = std::get_if<refused>(&meant); no != nullptr && !moved_to.empty())
-            return refused{no->why, "it redirects to " + moved_to + "; use that server instead", {}, true};
+            return refused{no->why, "it redirects to " + moved_to + "; use that server instead"};
         bool const lists = std::holds_alternative<listed>(meant) || std::holds_alternative<unchanged>(meant);
         bool const asks = std::holds_alternative<challenged>(meant);
         bool fits = true;
@@ -255,23 +255,30 @@ private:
         if (std::holds_alternative<lost>(meant)) fits = task != client_task::list;
         if (std::holds_alternative<gone>(meant)) fits = task == client_task::leave;
         bool const again = asks || std::holds_alternative<more>(meant);
-        if (!fits || (again && ++requests_ > most_requests)) return refused{.elsewhere = true};
+        if (!fits || (again && ++requests_ > most_requests)) return refused{};
         return meant;
     }
     /// Records that `which` has failed, so that it is asked last for a while.
     void blame(server_address const& which, refused const& why, time_point now) {
-        why_ = about(which, why);
+        std::string const said = printable(std::string_view{why.said}.substr(0, refused::most_words));
+        why_ = {why.why, which.url() + (said.empty() ? "" : ": ") + said,
+                !said.empty() && which.source != server_source::integrated};
+        if (why_.is_explained) refusals_.push_back(why_);
         search_.servers().failed(which, now);
         if (why.retry_after > duration::zero()) search_.servers().closed(which, why.retry_after, now);
     }
-    [[nodiscard]] static trouble about(server_address const& which, refused const& why) {
-        return {why.why, which.url() + (why.said.empty() ? "" : ": ") + why.said};
+    /// Returns why no registry has accepted a task: every explanation, and the last failure.
+    [[nodiscard]] std::vector<trouble> take_refusals() {
+        if (!why_.text.empty() && (refusals_.empty() || refusals_.back().text != why_.text)) refusals_.push_back(why_);
+        return std::exchange(refusals_, {});
     }
     void answered(server_address const& which) {
         if (std::string text = search_.text_of(which); text != in_use_) {
-            if (!in_use_.empty() && !why_.text.empty()) tell(why_.what, why_.text + "; switching to " + which.url());
+            if (!in_use_.empty()) refusals_ = take_refusals();
+            for (trouble const& one : refusals_) tell(one.what, one.text + "; switching to " + which.url());
             in_use_ = std::move(text);
         }
+        refusals_.clear();
         search_.servers().worked(which);
     }
 
@@ -301,16 +308,17 @@ private:
         bool const second = hedged_ && which == hedge_ticket;
         server_address const& from = round_[at_ + (second ? 1 : 0)];
         client_answer meant = meaning(client_task::list, std::move(got), from);
-        auto const* no = std::get_if<refused>(&meant);
-        if (no != nullptr && no->elsewhere) {
+        if (auto const* no = std::get_if<refused>(&meant)) {
             blame(from, *no, now);
+            using enum discovery::discovery_error;
+            if (no->why == not_permitted || no->why == too_large) write_only_.push_back(from);
             if (std::exchange(hedged_, false)) { // wait for the other one
                 round_.erase(round_.begin() + static_cast<std::ptrdiff_t>(at_ + (second ? 1 : 0)));
                 return step::wait();
             }
             step out = step::wait();
             stop_timer(out);
-            return after(std::move(out), ++at_ < round_.size() ? list(now) : nobody_answered(now));
+            return after(std::move(out), ++at_ < round_.size() ? list(now) : nobody_listed(now));
         }
         step out = step::wait();
         stop_timer(out);
@@ -324,25 +332,30 @@ private:
         }
         ask_at_ = time_point::min();
         answered(round_[at_]);
-        if (no != nullptr) {
-            why_ = about(round_[at_], *no);
-            tell(why_.what, why_.text);
-        } else {
-            list_pause_.reset();
-            listed_ = true;
-            if (auto* all = std::get_if<listed>(&meant)) {
-                step lookups = names_.begin(std::move(*all), first_name, options_.request_timeout);
-                if (!names_.finished()) {
-                    phase_ = phase::naming;
-                    return after(std::move(out), std::move(lookups));
-                }
-                take_list(names_.take(), now);
-            } else {
-                nodes_.confirmed(now);
+        why_unlisted_.clear();
+        list_pause_.reset();
+        listed_ = true;
+        if (auto* all = std::get_if<listed>(&meant)) {
+            step lookups = names_.begin(std::move(*all), first_name, options_.request_timeout);
+            if (!names_.finished()) {
+                phase_ = phase::naming;
+                return after(std::move(out), std::move(lookups));
             }
-            plan_anew(now);
+            take_list(names_.take(), now);
+        } else {
+            nodes_.confirmed(now);
         }
+        plan_anew(now);
         return listing_done(std::move(out), now);
+    }
+    /// A node that cannot read the list may still be able to register, so that the others find it.
+    [[nodiscard]] step nobody_listed(time_point now) {
+        if (write_only_.empty()) return nobody_answered(now);
+        why_unlisted_ = take_refusals();
+        ask_at_ = time_point::min();
+        round_ = write_only_;
+        at_ = 0;
+        return listing_done(step::wait(), now);
     }
     [[nodiscard]] step on_name(ticket which, outcome const& got, time_point now) {
         if (!names_.resume(which, got)) return step::wait();
@@ -425,12 +438,13 @@ private:
                 enrollment_.begins(own_->incarnation);
                 return send(now);
             }
-            return writing_failed({discovery::discovery_error::unsupported, "cannot answer the challenge", {}, false},
-                                  now);
+            why_ = {discovery::discovery_error::unsupported, round_[at_].url() + ": cannot answer the challenge"};
+            return writing_failed(now);
         }
         client_answer meant = meaning(written_, std::move(got), round_[at_]);
         if (auto* yes = std::get_if<known>(&meant)) {
             answered(round_[at_]);
+            why_unregistered_.clear();
             if (!listed_ && !yes->others.empty() && !nodes_.good(now)) {
                 listed_ = true;
                 take_list({std::move(yes->others), {}}, now);
@@ -446,23 +460,19 @@ private:
             protocol_.forget();
             enrollment_.lost(now);
             if (++restarts_ <= most_restarts) return write(client_task::enroll, now);
-            meant = refused{discovery::discovery_error::bad_reply, "does not keep registrations", {}, false};
+            meant = refused{discovery::discovery_error::bad_reply, "does not keep registrations"};
         }
-        auto const& no = std::get<refused>(meant);
-        if (!no.elsewhere) return writing_failed(no, now);
-        blame(round_[at_], no, now);
+        blame(round_[at_], std::get<refused>(meant), now);
         if (++at_ < round_.size()) {
             requests_ = 0;
             proof_.reset();
             return send(now);
         }
-        return writing_failed(no, now);
+        return writing_failed(now);
     }
-    [[nodiscard]] step writing_failed(refused const& no, time_point now) {
-        if (!no.elsewhere) why_ = about(round_[at_], no);
-        tell(why_.what, why_.text);
-        // A `Retry-After` applies to its own registry only: another one may answer earlier.
-        enrollment_.failed(no.elsewhere ? duration::zero() : no.retry_after, now, rng_);
+    [[nodiscard]] step writing_failed(time_point now) {
+        why_unregistered_ = take_refusals();
+        enrollment_.failed(now, rng_);
         return finish(now);
     }
 
@@ -474,10 +484,12 @@ private:
             if (time_point const opens = search_.servers().opens(now); opens != never)
                 ask_at_ = std::max(ask_at_, opens);
             else if (why_.text.empty())
-                why_ = {discovery::discovery_error::unavailable, "no registry is known"};
+                why_ = {{discovery::discovery_error::unavailable, 0, "name one, or set a domain"},
+                        "no registry is known"};
         }
         search_.look_again();
-        if (!why_.text.empty()) tell(why_.what, why_.text);
+        if (!why_.text.empty()) why_unlisted_ = take_refusals();
+        why_unregistered_.clear();
         enrollment_.unreachable(now);
         return finish(now);
     }
@@ -486,6 +498,10 @@ private:
         bool const good = listed_ || nodes_.good(now);
         step last = good ? step::found(nodes_.all()) : step::failed(why_.what);
         if (listed_) why_ = {};
+        // In every run, because a node's status has only the notices of the latest. The node logs them once.
+        for (auto const* const lasting : {&why_unlisted_, &why_unregistered_}) {
+            for (trouble const& one : *lasting) warn(one.what, one.text);
+        }
         time_point wake = nodes_.look_again_at();
         if (ask_at_ > now) wake = std::min(wake, ask_at_);
         if (list_at_ > now) wake = std::min(wake, list_at_);
@@ -507,7 +523,12 @@ private:
     void tell(error what, std::string text) {
         if (last_told_ == text) return;
         last_told_ = text;
-        notices_.push_back({notice::severity::warning, what, std::string{name()} + ": " + std::move(text)});
+        warn(what, text);
+    }
+    void warn(error what, std::string const& text) {
+        std::string line = std::string{name()} + ": " + text;
+        if (std::ranges::find(notices_, line, &notice::text) == notices_.end())
+            notices_.push_back({notice::severity::warning, what, std::move(line)});
     }
     [[nodiscard]] step said(step next) { return std::move(next).with(std::exchange(notices_, {})); }
 
@@ -518,7 +539,7 @@ private:
         if (std::holds_alternative<more>(meant)) return send(now);
         auto const* no = std::get_if<refused>(&meant);
         if (no == nullptr) return left();
-        if (no->elsewhere && ++at_ < round_.size()) {
+        if (++at_ < round_.size()) {
             requests_ = 0;
             return send(now);
         }
@@ -564,15 +585,18 @@ private:
     bool hedged_ = false; ///< the one behind `at_` is asked, too
     bool timing_ = false; ///< until then
     bool listed_ = false;
-    bool anew_ = false; ///< everything is to be listed
+    bool anew_ = false;                      ///< everything is to be listed
+    std::vector<trouble> refusals_;          ///< of the present task, if `is_explained`
+    std::vector<server_address> write_only_; ///< registries that work, but whose list cannot be read
     listed_names names_;
     std::vector<notice> notices_;
 
     // From run to run.
-    time_point ask_at_ = time_point::min();  ///< no registry is asked before this time
-    time_point list_at_ = time_point::min(); ///< no list is requested before this time
-    time_point anew_at_ = time_point::min(); ///< from this time on, the whole list is requested
-    trouble why_;                            ///< what went wrong last
+    time_point ask_at_ = time_point::min();                ///< no registry is asked before this time
+    time_point list_at_ = time_point::min();               ///< no list is requested before this time
+    time_point anew_at_ = time_point::min();               ///< from this time on, the whole list is requested
+    trouble why_;                                          ///< what went wrong last
+    std::vector<trouble> why_unlisted_, why_unregistered_; ///< empty unless every registry has failed the task
     std::string last_told_, in_use_, registry_text_;
     bool stale_ = false;
 };

@@ -40,7 +40,7 @@ enum class registry_error : std::uint16_t {
     // Temporary refusals. "Wait": the position is the number of seconds to wait.
     rate_limited,    ///< Too many requests from this source. Wait.
     table_full,      ///< The registry has the largest permitted number of nodes. Wait.
-    too_many,        ///< This source has registered the largest permitted number of nodes.
+    too_many,        ///< This source has registered the largest permitted number of nodes; position: that number.
     queue_full,      ///< The root does not answer and the queue for it is full. Wait.
     not_root,        ///< Only the root accepts this request.
     busy,            ///< Too many requests at the same time. Wait.
@@ -98,7 +98,7 @@ struct domain_of<registry::registry_error> {
         {unknown_node, 404, "unknown_node", "the registry does not know the node or its lease; register again"},
         {rate_limited, 429, "rate_limited", "too many requests from this source", wait},
         {table_full, 503, "table_full", "the registry has reached its node limit", wait},
-        {too_many, 403, "too_many", "this source has reached its limit of registered nodes"},
+        {too_many, 403, "too_many", "this source has reached its limit of registered nodes", limit},
         {queue_full, 503, "queue_full", "the root is unreachable, and the replica's write queue is full", wait},
         {not_root, 503, "not_root", "this registry does not accept writes"},
         {busy, 503, "busy", "the registry has too many concurrent requests", wait},

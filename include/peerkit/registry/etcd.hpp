@@ -80,6 +80,7 @@ private:
 
     /// Whether requests to this registry need a login with a name and a password.
     [[nodiscard]] PEERKIT_DECL bool logs_in_at(registrant const& who) const noexcept;
+    [[nodiscard]] bool needs_token() const noexcept { return logs_in_ && token_.empty() && !auth_is_off_; }
     [[nodiscard]] PEERKIT_DECL std::string prefix_of(registrant const& who) const;
     /// Every key that begins with the prefix: up to the same with its last byte one higher.
     PEERKIT_DECL void write_range(json_writer& body, registrant const& who) const;
@@ -100,6 +101,7 @@ private:
     std::unique_ptr<json_reply> json_; // so that this header does not need simdjson
     std::string token_;                ///< fetched for the user
     bool logs_in_ = false;             ///< `logs_in_at` of the present request or answer
+    bool auth_is_off_ = false;         ///< etcd has said so, and has not asked for a user since
     bool renewed_token_ = false;       ///< in this task
     std::string lease_;                ///< digits; empty: none
     duration life_{};                  ///< of the lease

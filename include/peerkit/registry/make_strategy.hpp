@@ -35,7 +35,7 @@ namespace registry {
 /// Makes the strategy that a text describes, with the providers of `standard_providers`.
 ///
 /// @par Errors
-/// Those of `discovery::provider_table::make`. Their position is an offset in `text`.
+/// Those of `discovery::provider_table::make`.
 /// @par Example
 /// @code
 /// config.discovery = registry::make_strategy("etcd servers=10.0.0.5,10.0.0.6", {.port = 9000, .seed = rng()});

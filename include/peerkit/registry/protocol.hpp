@@ -95,12 +95,11 @@ struct challenged {
 struct lost {};
 /// Answer to `leave`: the node is removed.
 struct gone {};
-/// The registry refuses the request.
+/// The registry refuses the request. Whatever the reason, the client tries the next one.
 struct refused {
     error why = discovery::discovery_error::bad_reply;
-    std::string said{};                            ///< message of the registry for logs; at most `most_words` bytes
+    std::string said{};                            ///< the registry's explanation; the client escapes and shortens it
     duration retry_after{};                        ///< how long to wait before the next request; zero: not given
-    bool elsewhere = false;                        ///< another registry may accept the request, so the client tries it
     static constexpr std::size_t most_words = 200; ///< limit for `said`
 };
 
@@ -209,7 +208,7 @@ concept HasProtocolForget = requires(P& protocol) { protocol.forget(); };
 ///     }
 ///     registry::client_answer answer(registry::client_task, discovery::http_reply reply, registry::registrant const&)
 ///     {
-///         if (reply.status != 200) return registry::refused{.elsewhere = true};
+///         if (reply.status != 200) return registry::refused{.said = registry::first_words(reply.body)};
 ///         return registry::listed{.found = candidates_in(reply.body)};
 ///     }
 ///     void forget() {}

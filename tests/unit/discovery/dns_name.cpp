@@ -63,6 +63,18 @@ TEST_CASE("every address of the name is a candidate") {
     CHECK(report.of<resolve_name>()[0] == resolve_name{service + ".", 1s, address_families::both, 2});
 }
 
+TEST_CASE("if only the hosts file answers, the failure of DNS is reported and its earlier addresses stay") {
+    dns_name strategy = make({});
+    dns_zone zone = pods();
+    run(strategy, zone.as_world());
+    zone.names[service + "."] =
+        discovery::resolved{.addresses = {ip("10.1.0.9")}, .dns_failure = error{discovery_error::server_failed}};
+    run_report const report = run(strategy, zone.as_world());
+    CHECK(shown(report).size() == 4);
+    REQUIRE(report.told(discovery_error::server_failed));
+    CHECK(report.notices[0].text.ends_with("; using the hosts file for 1"));
+}
+
 TEST_CASE("a short name that does not exist comes with the advice to use search domains") {
     dns_zone const zone;
     auto const advises = [&zone](dns_name_options options) {
@@ -205,7 +217,7 @@ TEST_CASE("a name that is none is refused, and which one") {
     CHECK(refused({.names = {"a.org"}, .max_addresses = 0}).field() == "max_addresses");
     error const many = refused({.names = texts(65, "a.org")});
     CHECK(many == discovery_error::too_large);
-    CHECK(many.position() == 65);
+    CHECK(many.message() == "discovery: the input is too large: 65; the limit is 64 (dns_name.names)");
 }
 
 TEST_CASE("an outcome nobody asked for ends the run") {

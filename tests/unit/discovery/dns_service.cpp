@@ -374,7 +374,7 @@ TEST_CASE("of too many records the most important ones are kept") {
     CHECK(shown(report) == texts{"h299.org 192.0.2.1:9000"});
     CHECK(report.of<resolve_name>().size() == 10);
     REQUIRE(report.told(discovery_error::too_large));
-    CHECK(report.notices[0].what.position() == 300);
+    CHECK(report.notices[0].what.message().find(": 300; the limit is 10") != std::string::npos);
 }
 
 TEST_CASE("every target is looked up, and only the addresses of self are left out") {

@@ -203,7 +203,9 @@ TEST_CASE("dns_pattern: errors are placed in the text") {
     check_refused("dns_pattern prefix=n domain=exa%mple.org", {discovery_error::bad_pattern, 31, "domain"});
     check_refused("dns_pattern pattern=n*.example.org first=5 last=4", {discovery_error::bad_range, 48, "last"});
     check_refused("dns_pattern pattern=n*.example.org first=100", {discovery_error::bad_range, 41, "first"});
-    check_refused("dns_pattern pattern=n*.example.org last=100000", {discovery_error::too_large, 40, "last"});
+    std::string const too_many = "dns_pattern pattern=n*.example.org last=100000";
+    CHECK(discovery::standard_providers().explain(too_many, discovery::make_strategy(too_many, {}).error()) ==
+          "the input is too large: 100000; the limit is 4096 (dns_pattern.numbers)");
     check_refused("dns_pattern pattern=n*.example.org last=x", {discovery_error::bad_option, 40, "last"});
 }
 

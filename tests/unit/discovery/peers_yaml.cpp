@@ -189,7 +189,7 @@ TEST_CASE("a syntax error from a tab or an IPv6 address names the remedy") {
 }
 
 TEST_CASE("documents that are too deep or too large are refused where they reach the limit") {
-    check_fault(repeated("[", 500'000), "1:9", "nested too deeply");
+    check_fault(repeated("[", 500'000), "1:9", "nested more than 8 levels deep");
     check_fault(repeated("- a\n", 200'000), "2051:3", "limited to 1024 entries");
     check_fault(repeated("%TAG ! a\n", 100'000), "17:1", "%TAG");
     std::string keys = "-";

@@ -143,7 +143,7 @@ TEST_CASE("depth, number and length have bounds") {
     };
     CHECK(parse_provider(nested(8)));
     CHECK(refused(nested(9)) == discovery_error::too_deep);
-    CHECK(refused(nested(9)).position() == 16);
+    CHECK(refused(nested(9)).message().find("more than the limit of 8") != std::string::npos);
     CHECK(refused(nested(2000)) == discovery_error::too_deep);
 
     auto const parts = [](std::size_t count) {
@@ -154,7 +154,7 @@ TEST_CASE("depth, number and length have bounds") {
     CHECK(parse_provider(parts(8)));
     CHECK(refused(parts(9)) == discovery_error::too_large);
     CHECK(refused(parts(9)).field() == "strategies in parentheses");
-    CHECK(refused(parts(9)).position() == 18);
+    CHECK(refused(parts(9)).message().find("more than the limit of 8") != std::string::npos);
     std::string const eight = parts(8);
     std::string const many =
         "x(" + eight + "," + eight + "," + eight + "," + eight + "," + eight + "," + eight + "," + eight;
@@ -165,12 +165,12 @@ TEST_CASE("depth, number and length have bounds") {
     for (int i = 0; i < 32; ++i) options += " k=v";
     CHECK(parse_provider(options));
     CHECK(refused(options + " k=v").field() == "options");
-    CHECK(refused(options + " k=v").position() == options.size() + 1);
+    CHECK(refused(options + " k=v").message().find("more than the limit of 32") != std::string::npos);
 
     std::string const long_value = "a k=" + std::string(65536 - 4, 'v');
     CHECK(parse_provider(long_value));
     CHECK(refused(long_value + "v") == discovery_error::too_large);
-    CHECK(refused(long_value + "v").position() == 65536);
+    CHECK(refused(long_value + "v").message().find("65537 bytes; the limit is 65536") != std::string::npos);
 }
 
 TEST_CASE("an error is shown with its place in the text") {

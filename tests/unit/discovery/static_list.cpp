@@ -170,11 +170,11 @@ TEST_CASE("a list longer than its limit is refused with its length") {
     auto const made = static_list::create("a b c", {.max_entries = 2});
     REQUIRE_FALSE(made);
     CHECK(made.error() == discovery_error::too_large);
-    CHECK(made.error().position() == 3);
+    CHECK(made.error().message() == "discovery: the input is too large: 3; the limit is 2 (static_list.peers)");
     auto const from = static_list::create({"a", "b", "c"}, {.max_entries = 2});
     REQUIRE_FALSE(from);
     CHECK(from.error() == discovery_error::too_large);
-    CHECK(from.error().position() == 3);
+    CHECK(from.error().message() == made.error().message());
 }
 
 TEST_CASE("an empty list finds nobody, which is no failure") {

@@ -968,10 +968,10 @@ TEST_CASE("the size limit is exact") {
     filter.max_document = document.size() - 1;
     error const why = refusal(document, filter);
     CHECK(why == discovery_error::too_large);
-    CHECK(why.position() == document.size());
+    CHECK(why.position() == peerkit::detail::bytes_over(filter.max_document, document.size()));
 }
 
-TEST_CASE("nesting beyond the limit is refused with its place") {
+TEST_CASE("nesting beyond the limit is refused with the limit") {
     auto const nested = [](std::size_t depth) { return std::string(depth, '[') + std::string(depth, ']'); };
     tailscale_filter filter;
     filter.max_depth = 10;
@@ -982,7 +982,7 @@ TEST_CASE("nesting beyond the limit is refused with its place") {
     CHECK(parse(in_peer(6), filter).candidates.size() == 1);
     error const why = refusal(in_peer(7), filter);
     CHECK(why == discovery_error::too_deep);
-    CHECK(in_peer(7)[why.position()] == '[');
+    CHECK(why.message().find("more than the limit of 10") != std::string::npos);
     CHECK(refusal("{\"x\":" + nested(10) + "}", filter) == discovery_error::too_deep);
     CHECK(parse("{\"x\":" + nested(9) + "}", filter).candidates.empty());
     CHECK(refusal("{\"x\":" + nested(200'000) + "}") == discovery_error::too_deep);

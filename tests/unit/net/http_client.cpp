@@ -640,7 +640,7 @@ TEST_CASE("Requests beyond what may wait are refused at once") {
     for (int i = 0; i < 6; ++i) {
         spawn_on(f.loop, f.client.request(f.stop, to(silent.url(), "/")), [&](std::exception_ptr, auto outcome) {
             ++ended;
-            if (!outcome && outcome.error().position() == EAGAIN) ++refused;
+            if (!outcome && outcome.error() == discovery_error::too_many) ++refused;
         });
     }
     CHECK(eventually(f.loop, [&] { return refused >= 3; }));

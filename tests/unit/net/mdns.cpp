@@ -258,7 +258,7 @@ TEST_CASE("what cannot be published or browsed for is refused, and there are lim
     for (std::size_t i = 0; i < test_link::max_publications; ++i) REQUIRE(one.link->publish(node(9000)));
     auto const more = one.link->publish(node(9000));
     REQUIRE_FALSE(more);
-    CHECK(more.error().position() == ENOBUFS);
+    CHECK(more.error().message().find("too many at once: more than the limit of") != std::string::npos);
 }
 
 TEST_CASE("a service is browsed for within one expression, as the example has it") {

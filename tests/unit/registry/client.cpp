@@ -380,10 +380,33 @@ TEST_CASE("a refusal is told and tried again, and the list is used all the same"
     CHECK(texts(life.last) == words{"plain: http://10.0.0.1:8000: the name is taken"});
     life.live(how, time_point{60s}, 1h);
     CHECK(life.times_of("/enroll").size() >= 3);
-    CHECK(life.last.notices.empty());
+    CHECK(life.last.notices.size() == 1); // a node's status shows the notices of the latest run
     server.instead.clear();
     life.live(how, time_point{120s}, 1h);
     CHECK(how.state() == enrollment_state::registered);
+    CHECK(life.last.notices.empty());
+}
+
+TEST_CASE("any refusal leads to the next registry, and if all refuse, each explanation is reported, escaped and cut") {
+    registry_life life;
+    plain_server first, second;
+    life.servers[first_url] = first.shared();
+    life.servers[second_url] = second.shared();
+    for (std::string const target : {"/list", "/enroll"}) {
+        CAPTURE(target);
+        client how = made(with({"10.0.0.1", "10.0.0.2"}));
+        first.instead = {{target, "no not\x1B[2J me"}};
+        second.instead = {{target, "no " + std::string(5000, 'x')}};
+        life.run_once(how);
+        REQUIRE(life.last.notices.size() == 2);
+        CHECK(life.last.notices[0].text == "plain: http://10.0.0.1:8000: not\\x1B[2J me");
+        CHECK(life.last.notices[1].text == "plain: http://10.0.0.2:8000: " + std::string(200, 'x'));
+
+        second.instead.clear();
+        client fresh = made(with({"10.0.0.1", "10.0.0.2"}));
+        life.run_once(fresh);
+        CHECK(fresh.state() == enrollment_state::registered);
+    }
 }
 
 TEST_CASE("a read is sent to a second registry when the first one is slow, and the first good answer counts") {

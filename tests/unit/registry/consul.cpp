@@ -381,14 +381,10 @@ TEST_CASE("errors of an agent mean what they say") {
         return std::get<registry::refused>(says(task, status, std::move(body)));
     };
     CHECK(refusal(client_task::list, 500, "No cluster leader\nmore").said == "No cluster leader");
-    CHECK(refusal(client_task::list, 500, "No cluster leader").elsewhere);
     CHECK(refusal(client_task::list, 429, "").retry_after == 3s);
-    CHECK(refusal(client_task::list, 404, "<html>").elsewhere);
-    CHECK(refusal(client_task::list, 400, "Client sent an HTTP request to an HTTPS server.\n").elsewhere);
     CHECK(refusal(client_task::list, 500, "").why == discovery_error::http_refused);
     CHECK(refusal(client_task::list, 500, "").why.position() == 500);
     CHECK(refusal(client_task::enroll, 403, "ACL not found").why == discovery_error::not_permitted);
-    CHECK_FALSE(refusal(client_task::enroll, 400, "Invalid").elsewhere);
     CHECK(refusal(client_task::enroll, 400, std::string(5000, 'x')).said.size() == registry::refused::most_words);
     for (std::string const body : {"", "{}", "null", "[", "[{]", "<html>"})
         CHECK(refusal(client_task::list, 200, body).why == discovery_error::bad_reply);

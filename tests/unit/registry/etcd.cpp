@@ -57,6 +57,7 @@ public:
     std::string outdated_token{}; ///< issued before a user or role was changed: a JWT names the revision
     int outdated_code = 3;
     bool leaderless = false;
+    bool is_learner = false; ///< as of 3.6; earlier ones answer with 503
     words log{};
 
     void drop_expired(time_point now) {
@@ -90,7 +91,9 @@ public:
                 at->second = as_text(peerkit::byte_view{bytes}.first(*size));
             }
         }
+        if (is_learner) return error(400, 9, "etcdserver: rpc not supported for learner");
         if (asked.target == "/v3/auth/authenticate") {
+            if (password.empty()) return error(400, 9, "etcdserver: authentication is not enabled");
             if (in["password"] != password)
                 return error(400, 3, "etcdserver: authentication failed, invalid user ID or password");
             valid_token = "token." + std::to_string(++tokens_);
@@ -406,9 +409,27 @@ TEST_CASE("a token that is of an old revision again and again is fetched once in
     }
 }
 
-TEST_CASE("a member of the cluster that has no leader is passed over") {
+TEST_CASE("a node with a password registers before authentication is enabled, and logs in afterwards") {
+    etcd_model server;
+    registry_life life;
+    life.servers[url] = [&](discovery::http_request const& asked, time_point now) {
+        for (auto const& header : asked.headers) CHECK(header.value.find("secret") == std::string::npos);
+        return server(asked, now);
+    };
+    auto how = *registry::client<etcd>::create({.registries = {"10.0.0.1"}, .token = "root:secret"});
+    life.run_once(how);
+    CHECK(how.state() == enrollment_state::registered);
+    server.password = "secret";
+    life.live(how, time_point{120s}, 1h);
+    CHECK_FALSE(server.valid_token.empty());
+    CHECK(life.last.notices.empty());
+    CHECK(how.generation() == 1);
+}
+
+TEST_CASE("a member of the cluster that has no leader, or is a learner, is passed over") {
     etcd_model alone, server;
-    alone.leaderless = true;
+    SUBCASE("no leader") { alone.leaderless = true; }
+    SUBCASE("learner") { alone.is_learner = true; }
     registry_life life;
     life.servers[url] = alone.shared();
     life.servers["http://10.0.0.2:2379"] = server.shared();
@@ -442,7 +463,7 @@ TEST_CASE("Retry-After from a gateway in front of etcd is honoured") {
     CHECK(std::get<registry::refused>(answer).retry_after == 20s);
 }
 
-TEST_CASE("replies that are none of etcd are refused, and another registry may do") {
+TEST_CASE("replies that are none of etcd are refused") {
     etcd protocol;
     registry::registrant who;
     auto const record = record_of(1);
@@ -455,17 +476,12 @@ TEST_CASE("replies that are none of etcd are refused, and another registry may d
           R"({"ID":5.5,"TTL":"5"})", "<html></html>", R"({"ID":"99999999999999999999999","TTL":"5"})"}) {
         CAPTURE(body);
         for (client_task const task : {client_task::enroll, client_task::renew, client_task::list}) {
-            auto const meant = says(task, 200, body);
-            REQUIRE(std::holds_alternative<registry::refused>(meant));
-            CHECK(std::get<registry::refused>(meant).elsewhere);
+            CHECK(std::holds_alternative<registry::refused>(says(task, 200, body)));
         }
     }
-    CHECK(std::get<registry::refused>(says(client_task::list, 404, "no such page")).elsewhere);
-    CHECK(std::get<registry::refused>(says(client_task::list, 500, "")).elsewhere);
     auto const denied = std::get<registry::refused>(
         says(client_task::enroll, 403, R"({"error":"etcdserver: permission denied","code":7})"));
     CHECK(denied.why == discovery_error::not_permitted);
-    CHECK_FALSE(denied.elsewhere);
     CHECK(denied.said == "etcdserver: permission denied");
     auto const wordy = std::get<registry::refused>(
         says(client_task::enroll, 400, R"({"error":")" + std::string(5000, 'x') + R"(","code":3})"));
@@ -483,7 +499,6 @@ TEST_CASE("the reason of an error reaches the user, in whichever form etcd write
         unsigned status;
         std::string body, said;
         discovery_error why;
-        bool elsewhere;
     };
     using enum client_task;
     using enum discovery_error;
@@ -492,32 +507,31 @@ TEST_CASE("the reason of an error reaches the user, in whichever form etcd write
               "CommonName of client sending a request against gateway will be ignored and not used as expected\n",
               "etcd with authentication refuses client certificates that have a CommonName; use one without it, and "
               "set user and password",
-              not_permitted, false},
+              not_permitted},
              {enroll, 404, "404 page not found\n",
               "404 page not found; not etcd, or its JSON gateway is off: set enable-grpc-gateway: true in etcd's "
               "configuration file",
-              http_refused, true},
+              http_refused},
              {list, 421, "\netcd received your request, but the Host header was unrecognized.\n\nTo fix this, ...",
               "etcd received your request, but the Host header was unrecognized.; start etcd with --host-whitelist, or "
               "use TLS",
-              http_refused, false},
+              http_refused},
              {list, 400,
               R"({"error":"etcdserver: user name is empty","message":"etcdserver: user name is empty","code":3})",
-              "etcdserver: user name is empty; etcd requires the options user and password", not_permitted, false},
+              "etcdserver: user name is empty; etcd requires the options user and password", not_permitted},
              {list, 400,
               R"({"error":"etcdserver: authentication failed, invalid user ID or password","message":"x","code":3})",
-              "etcdserver: authentication failed, invalid user ID or password", not_permitted, false},
+              "etcdserver: authentication failed, invalid user ID or password", not_permitted},
              {list, 403, R"({"code":7,"message":"etcdserver: permission denied","details":[]})",
-              "etcdserver: permission denied", not_permitted, false},
+              "etcdserver: permission denied", not_permitted},
              {renew, 200,
               R"({"error":{"grpc_code":14,"http_code":503,"message":"etcdserver: no leader"}})"
               "\n",
-              "etcdserver: no leader", http_refused, true},
+              "etcdserver: no leader", http_refused},
              {renew, 503, R"({"error":{"code":14,"message":"etcdserver: request timed out","details":[]}})",
-              "etcdserver: request timed out", http_refused, true},
-             {list, 400, R"({"error":"no \"such\" thing","message":"x","code":3})", "no \"such\" thing", http_refused,
-              false},
-             {list, 500, "", "", http_refused, true},
+              "etcdserver: request timed out", http_refused},
+             {list, 400, R"({"error":"no \"such\" thing","message":"x","code":3})", "no \"such\" thing", http_refused},
+             {list, 500, "", "", http_refused},
          }) {
         CAPTURE(r.body);
         etcd protocol;
@@ -526,6 +540,5 @@ TEST_CASE("the reason of an error reaches the user, in whichever form etcd write
         REQUIRE(no != nullptr);
         CHECK(no->said == r.said);
         CHECK(no->why == r.why);
-        CHECK(no->elsewhere == r.elsewhere);
     }
 }

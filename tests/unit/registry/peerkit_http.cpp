@@ -435,16 +435,10 @@ TEST_CASE("answers mean what docs/reference/registry_protocol.md says") {
         return std::get<registry::refused>(meant);
     };
     CHECK(refusal(409, error("name_taken")).why == registry_error::name_taken);
-    CHECK_FALSE(refusal(409, error("name_taken")).elsewhere);
     CHECK(refusal(503, error("queue_full"), {{"retry-after", "7"}}).retry_after == 7s);
-    CHECK(refusal(503, error("queue_full")).elsewhere);
-    CHECK(refusal(429, error("rate_limited")).elsewhere);
-    CHECK(refusal(400, error("wrong_registry")).elsewhere);
-    CHECK(refusal(400, error("wrong_network")).elsewhere);
     CHECK(refusal(400, error("wrong_network")).retry_after == 2min);
-    CHECK(refusal(500, error("something new")).elsewhere);
-    CHECK(refusal(404, "<html>not here</html>").elsewhere); // a web server that is no registry
-    CHECK(refusal(502, "").why == discovery_error::bad_reply);
+    CHECK(refusal(403, "blocked by the gateway\nmore").said == "blocked by the gateway");
+    CHECK(refusal(502, "").why == discovery_error::http_refused);
     CHECK(refusal(502, "", {{"retry-after", "9"}}).retry_after == 9s);
     CHECK(refusal(502, "", {{"retry-after", "Fri, 31 Dec 1999 23:59:59 GMT"}}).retry_after == 0s);
     // A registration of somebody else, or without a lease, is none.

@@ -24,10 +24,9 @@ static_assert(registry::HasProtocolAnswer<without_forget>);
 
 } // namespace
 
-TEST_CASE("a refusal is by default a bad reply of one registry, for which another one is no remedy") {
+TEST_CASE("a refusal is by default a bad reply") {
     registry::refused const no;
     CHECK(no.why == discovery::discovery_error::bad_reply);
-    CHECK_FALSE(no.elsewhere);
     CHECK(registry::registrant{}.begins);
 }
 

@@ -104,7 +104,7 @@ private:
         if (!parser.complete() && parser.message().status == 200 && !guard.timed_out())
             throw refusal{exit_failed,
                           there_.to_string() + " closed the connection mid-response; the output is incomplete"};
-        if (!parser.complete()) co_return fail(net::why_ended(guard, patience_, ended.failure(longest)));
+        if (!parser.complete()) co_return fail(net::why_ended(guard, patience_, ended.failure()));
         co_return parser.take();
     }
 

@@ -95,7 +95,7 @@ PEERKIT_DECL std::string endpoint_hint(std::string_view text) {
         if (detail::is_number(rest) && !detail::as_in(right).empty()) return detail::as_in(right);
         return "it is more than one word: write host:port";
     }
-    if (has("%")) return "IPv6 zone ids are not supported: use another address of that host";
+    if (has("%")) return "leave out the zone, as in [fe80::2]:9000: a node finds the interface itself";
     if (has("/")) {
         if (ip_address::parse(word.substr(0, word.find('/')))) return "it is a subnet: list its addresses individually";
         return "'/' cannot be in a host name: write host:port";

@@ -28,8 +28,9 @@ PEERKIT_DECL result<dns_pattern> dns_pattern::create(dns_pattern_options options
     if (options.tries == 0) return detail::refuse_option("dns_pattern", "tries");
     if (options.bound <= duration::zero()) return detail::refuse_option("dns_pattern", "bound");
     if (options.max_addresses == 0) return detail::refuse_option("dns_pattern", "max_addresses");
-    if (names->size() > std::min(options.max_names, most_names)) {
-        return detail::refuse("dns_pattern", {discovery_error::too_large, names->size(), "numbers"});
+    if (std::size_t const limit = std::min(options.max_names, most_names); names->size() > limit) {
+        return detail::refuse("dns_pattern.numbers",
+                              {discovery_error::too_large, peerkit::detail::count_over(limit, names->size())});
     }
     return dns_pattern{std::move(options), *names};
 }
@@ -133,6 +134,15 @@ PEERKIT_DECL step dns_pattern::finish(bool over) {
     }
     if (dropped != 0) lookups_.add_candidates(found, any, options_.port);
     step last = lookups_.finish(std::move(found), options_.self, any.name);
+    auto const& hosts = lookups_.hosts();
+    if (std::ranges::all_of(hosts, [](known_host const& h) { return h.end == lookup_end::hole && !h.remembered(); })) {
+        auto const shown = [](known_host const& host) { return host.name.substr(0, host.name.size() - 1); };
+        std::string const tried = shown(hosts.front()) + (hosts.size() > 1 ? " to " + shown(hosts.back()) : "");
+        last.notices().push_back({notice::severity::warning, discovery_error::unresolved,
+                                  "dns_pattern: no host is named " + tried +
+                                      "; check the names, and set width=1 for numbers without leading zeros",
+                                  true});
+    }
     if (dropped == 0) return last;
     return std::move(last).with(
         notice{notice::severity::warning, error{discovery_error::wildcard_answer, dropped}, any.name});

@@ -49,7 +49,7 @@ PEERKIT_DECL step entry_source::read(std::string_view text, std::string_view abo
 }
 
 PEERKIT_DECL step entry_source::keep(error why, std::string about, time_point now) {
-    // The sentence of `unavailable` only lists what it might be about, and this notice knows.
+    // The sentence of `unavailable` adds nothing to the system's message.
     bool const is_absent = why == discovery_error::unavailable && why.system_code();
     if (is_absent) about.append(": ").append(why.system_code().message());
     return keep(notice{notice::severity::warning, why, std::move(about), is_absent}, now);

@@ -53,6 +53,7 @@ struct known_host {
     error why = discovery_error::unresolved; ///< why this run found nothing; not valid if it did
     unsigned misses = 0;                     ///< number of runs in which it did not exist, since it was last found
     lookup_end end = lookup_end::not_asked;
+    bool in_hosts_file = false; ///< DNS has failed in this run, and the hosts file has supplied addresses
 
     /// Returns true if this run has looked up the name, successfully or not.
     [[nodiscard]] bool ended() const noexcept { return end > lookup_end::asked; }

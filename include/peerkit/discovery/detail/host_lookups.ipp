@@ -37,6 +37,7 @@ PEERKIT_DECL void host_lookups::begin() {
     next_ = pending_ = 0;
     for (known_host& host : hosts_) {
         host.end = lookup_end::not_asked;
+        host.in_hosts_file = false;
         host.time_to_live = duration::zero();
     }
 }
@@ -143,24 +144,31 @@ PEERKIT_DECL std::string_view host_lookups::shown(known_host const& host) const 
 
 PEERKIT_DECL void host_lookups::note(std::uint32_t i, outcome const& got) {
     known_host& host = hosts_[i];
-    host.why = why_not(got);
-    if (auto const* const answer = std::get_if<resolved>(&got)) {
-        std::vector<ip_address> usable;
+    auto const* const answer = std::get_if<resolved>(&got);
+    host.in_hosts_file = answer != nullptr && answer->dns_failure;
+    host.why = answer != nullptr ? answer->dns_failure.value_or(why_not(got)) : why_not(got);
+    if (answer != nullptr) {
+        // While DNS fails, its earlier addresses stay.
+        std::vector<ip_address> usable = host.in_hosts_file ? host.addresses : std::vector<ip_address>{};
         for (ip_address const& a : answer->addresses) {
             bool const wanted = options_.families == address_families::both ||
                                 (a.family() == ip_family::v4) == (options_.families == address_families::v4);
             bool const known = std::find(usable.begin(), usable.end(), a) != usable.end();
             if (wanted && !known && is_unicast(a) && usable.size() < options_.max_addresses) usable.push_back(a);
         }
-        if (!usable.empty()) {
+        if (host.in_hosts_file) {
+            host.addresses = std::move(usable);
+            found_.push_back(i);
+        } else if (!usable.empty()) {
             host.addresses = std::move(usable);
             host.time_to_live = std::max(answer->time_to_live.value_or(duration::zero()), duration::zero());
             host.misses = 0;
             host.end = lookup_end::found;
             found_.push_back(i);
             return;
+        } else {
+            host.why = error{discovery_error::unresolved, 0, "no usable address"};
         }
-        host.why = error{discovery_error::unresolved, 0, "no usable address"};
     }
     if (host.why == discovery_error::unresolved) {
         host.end = lookup_end::hole;
@@ -172,14 +180,14 @@ PEERKIT_DECL void host_lookups::note(std::uint32_t i, outcome const& got) {
 
 PEERKIT_DECL void host_lookups::report(std::vector<notice>& notices, lookup_end end, std::string_view subject) const {
     constexpr std::size_t most_shown = 3;
-    std::size_t size = 0, remembered = 0;
+    std::size_t size = 0, remembered = 0, in_hosts_file = 0;
     std::optional<error> why;
     std::string names;
     for (known_host const& host : hosts_) {
         bool const gap = end == lookup_end::hole && options_.numbered && !host.remembered();
         if (host.end != end || gap) continue;
         if (!why) why = host.why;
-        if (host.remembered()) ++remembered;
+        if (host.remembered()) ++(host.in_hosts_file ? in_hosts_file : remembered);
         if (++size <= most_shown) names.append(names.empty() ? "" : ", ").append(shown(host));
     }
     if (!why) return;
@@ -193,6 +201,7 @@ PEERKIT_DECL void host_lookups::report(std::vector<notice>& notices, lookup_end 
         text.append(": ").append(std::to_string(size)).append(" of ").append(std::to_string(asked));
         text.append(" (").append(names).append(size > most_shown ? ", ...)" : ")");
         if (remembered != 0) text.append("; using cached addresses for ").append(std::to_string(remembered));
+        if (in_hosts_file != 0) text.append("; using the hosts file for ").append(std::to_string(in_hosts_file));
     }
     auto const level = end == lookup_end::hole ? notice::severity::info : notice::severity::warning;
     notices.push_back({level, *why, std::move(text)});

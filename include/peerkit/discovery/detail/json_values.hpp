@@ -8,6 +8,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -213,7 +214,8 @@ namespace detail {
             if (at >= text.size()) return error{discovery_error::not_json, quote, "string without end"};
         } else if (c == '{' || c == '[') {
             open.push_back(c);
-            if (open.size() > max_depth) return error{discovery_error::too_deep, at};
+            if (open.size() > max_depth)
+                return error{discovery_error::too_deep, peerkit::detail::count_over(max_depth), "levels"};
         } else if (c == '}' || c == ']') {
             if (open.back() != (c == '}' ? '{' : '[')) return error{discovery_error::not_json, at, "bracket"};
             open.pop_back();
@@ -230,9 +232,10 @@ namespace detail {
 /// Why simdjson gave up a document, and where: `doc` as far as it was read, if it was. For the error path.
 [[nodiscard]] inline error why_no_json(std::string_view document, std::size_t max_depth, simdjson::error_code code,
                                        simdjson::ondemand::document* doc = nullptr) {
-    if (code == simdjson::CAPACITY || code == simdjson::MEMALLOC) {
-        return error{discovery_error::too_large, document.size(), "memory"};
-    }
+    if (code == simdjson::MEMALLOC) return error{discovery_error::unavailable, ENOMEM, "JSON document"};
+    if (code == simdjson::CAPACITY)
+        return error{discovery_error::too_large, peerkit::detail::bytes_over(simdjson::SIMDJSON_MAXSIZE_BYTES),
+                     "JSON document"};
     if (auto const fault = find_json_fault(document, max_depth)) return *fault;
     char const* here = document.data();
     if (doc != nullptr && doc->current_location().get(here)) here = document.data() + document.size();

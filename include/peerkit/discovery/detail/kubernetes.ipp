@@ -50,7 +50,7 @@ PEERKIT_DECL result<kubernetes> kubernetes::create(kubernetes_options options) {
 PEERKIT_DECL step kubernetes::begin(time_point now) {
     constexpr std::size_t longest_file = 7000; // a token has to fit into a header
     if (now < retry_at_)
-        return step::failed({discovery_error::http_refused, retry_status_}).watching(wait_until{retry_at_});
+        return failure({discovery_error::http_refused, retry_status_}, retry_reason_).watching(wait_until{retry_at_});
     settings_ = {};
     settings_[own_name_space] = options_.name_space;
     pages_ = 0;
@@ -94,7 +94,8 @@ PEERKIT_DECL step kubernetes::take_setting(ticket which, outcome const& got) {
 }
 
 PEERKIT_DECL step kubernetes::ask_for_page(std::string_view continuation) {
-    if (++pages_ > most_pages) return failure({discovery_error::too_large, most_pages, "pages"}, server());
+    if (++pages_ > most_pages)
+        return failure({discovery_error::too_large, peerkit::detail::count_over(most_pages), "pages"}, server());
     http_request asked{.url = server(), .timeout = options_.request_timeout};
     asked.target = "/apis/discovery.k8s.io/v1/namespaces/" + settings_[own_name_space] +
                    "/endpointslices?limit=50&labelSelector=kubernetes.io%2Fservice-name%3D" + options_.service;
@@ -133,8 +134,8 @@ PEERKIT_DECL step kubernetes::take_refusal(http_reply const& reply, time_point n
     if (delay > duration::zero() && (reply.status == too_many_requests || reply.status >= server_error)) {
         retry_at_ = saturating_add(now, delay);
         retry_status_ = reply.status;
-        about += "; backing off as its Retry-After header requests";
-        return failure({discovery_error::http_refused, reply.status}, about).watching(wait_until{retry_at_});
+        retry_reason_ = about + "; backing off as its Retry-After header requests";
+        return failure({discovery_error::http_refused, reply.status}, retry_reason_).watching(wait_until{retry_at_});
     }
     if (reply.status == unauthorized)
         about += "; the token in " + path_of(token) + " has expired, or is for another cluster";

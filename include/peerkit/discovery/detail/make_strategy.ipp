@@ -66,6 +66,7 @@ void take_lookups(Options& into, provider_values const& options, strategy_contex
 template <typename S>
 [[nodiscard]] result<any_strategy> made_or(result<S> made, provider_values const& options) {
     if (made) return any_strategy{std::move(*made)};
+    if (made.error().detail() == error_detail::excess) return fail(made.error()); // an offset would replace the limit
     return fail(options.place(made.error(), made.error().field().data(), false));
 }
 
@@ -234,7 +235,7 @@ template <typename S>
             auto names = dns_pattern::create(std::move(made));
             if (names) return any_strategy{std::move(*names)};
             error const& why = names.error();
-            if (why == discovery_error::bad_range || why == discovery_error::too_large) {
+            if (why == discovery_error::bad_range) {
                 return fail(options.place(why, options.has("last") ? "last" : "first", false));
             }
             if (why == discovery_error::bad_pattern) {

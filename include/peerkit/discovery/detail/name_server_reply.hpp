@@ -110,11 +110,12 @@ inline void tidy(resolved& into) {
 
 /// The name of the last alias, if the reply holds aliases of `asked`.
 [[nodiscard]] inline result<void> follow_aliases(wire::dns_message_view const& reply, dns_asking& asked) noexcept {
+    static_assert(dns_alias_limit == 8, "the error names the limit");
     auto records = reply.records();
     for (wire::dns_record one; records.next(one);) {
         bool const is_alias = one.section == wire::dns_section::answer && one.type == wire::dns_type::cname;
         if (!is_alias || !one.target() || !(one.name == asked.name)) continue;
-        if (++asked.aliases > dns_alias_limit) return fail(discovery_error::bad_reply, asked.aliases, "alias");
+        if (++asked.aliases > dns_alias_limit) return fail(discovery_error::bad_reply, 0, "more than 8 aliases");
         asked.alias_ttl = std::min(asked.alias_ttl, dns_ttl(one.time_to_live));
         asked.name = wire::dns_name{*one.target()};
         records = reply.records(); // the next alias may be in front of this one

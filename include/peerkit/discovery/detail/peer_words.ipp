@@ -13,8 +13,9 @@ namespace detail {
 PEERKIT_DECL std::string peer_advice(std::string_view word, error const& why) {
     std::string_view const field = why.field();
     bool const is_long = why == core_error::too_long;
-    auto const most = [](char const* what, std::size_t limit) {
-        return std::string{what} + " is limited to " + std::to_string(limit) + " bytes";
+    auto const most = [&why](char const* what, std::size_t limit) {
+        return std::string{what} + " is limited to " + std::to_string(limit) + " bytes, and this one has " +
+               std::to_string(why.position());
     };
     if (field == "label key") {
         if (is_long) return most("a label key", limits::label_key);

@@ -72,9 +72,10 @@ public:
     }
 
     /// Ends the list.
-    /// @par Errors `too_large` with the number of entries
+    /// @par Errors `too_large`
     [[nodiscard]] result<parsed_peers> take() {
-        if (count_ > most_) return fail(discovery_error::too_large, count_, "entries");
+        if (count_ > most_)
+            return fail(discovery_error::too_large, peerkit::detail::count_over(most_, count_), "entries");
         return std::move(made_);
     }
 

@@ -32,7 +32,7 @@ namespace discovery {
 /// advice for the user.
 ///
 /// @par Errors
-/// `too_large` with the size of the text or the number of entries; `invalid_utf8` for a text with a null byte, such as
+/// `too_large` for too long a text or too many entries; `invalid_utf8` for a text with a null byte, such as
 /// UTF-16, or for YAML or JSON that is not UTF-8; `no_yaml_reader`; `bad_option` for a default port of 0.
 /// @par Example
 /// @code

@@ -39,8 +39,11 @@ private:
     /// name [ "(" strategy { "," strategy } ")" ] { key "=" value }, or the options alone, `provider` among them.
     [[nodiscard]] result<provider_text> read_strategy(std::size_t depth) {
         skip_blanks();
-        if (depth > provider_limits::depth) return fail(discovery_error::too_deep, at_, "strategy");
-        if (++count_ > provider_limits::strategies) return fail(discovery_error::too_large, at_, "strategies");
+        if (depth > provider_limits::depth)
+            return fail(discovery_error::too_deep, peerkit::detail::count_over(provider_limits::depth), "levels");
+        if (++count_ > provider_limits::strategies)
+            return fail(discovery_error::too_large, peerkit::detail::count_over(provider_limits::strategies),
+                        "strategies");
         provider_text made;
         made.offset = at_;
         std::string_view const name = read_name();
@@ -66,7 +69,8 @@ private:
         do {
             ++at_; // '(' or ','
             if (into.parts.size() == provider_limits::parts) {
-                return fail(discovery_error::too_large, at_, "strategies in parentheses");
+                return fail(discovery_error::too_large, peerkit::detail::count_over(provider_limits::parts),
+                            "strategies in parentheses");
             }
             auto part = read_strategy(depth + 1);
             if (!part) return fail(part.error());
@@ -96,7 +100,7 @@ private:
             return {};
         }
         if (into.options.size() == provider_limits::options) {
-            return fail(discovery_error::too_large, one.offset, "options");
+            return fail(discovery_error::too_large, peerkit::detail::count_over(provider_limits::options), "options");
         }
         into.options.push_back(std::move(one));
         return {};
@@ -138,7 +142,9 @@ private:
 } // namespace detail
 
 PEERKIT_DECL result<provider_text> parse_provider(std::string_view text) {
-    if (text.size() > provider_limits::bytes) return fail(discovery_error::too_large, provider_limits::bytes, "text");
+    if (text.size() > provider_limits::bytes)
+        return fail(discovery_error::too_large, peerkit::detail::bytes_over(provider_limits::bytes, text.size()),
+                    "text");
     return detail::provider_reader{text}.read();
 }
 

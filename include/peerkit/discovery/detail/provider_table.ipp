@@ -119,6 +119,7 @@ namespace detail {
 } // namespace detail
 
 PEERKIT_DECL std::string provider_table::explain(std::string_view text, error const& why) const {
+    if (why.detail() == error_detail::excess) return detail::cause_of(why); // it has no offset
     auto const strategy = parse_provider(text);
     auto at = static_cast<std::size_t>(why.position());
     if (std::size_t const comma = detail::comma_after_value(text, at); comma != text.npos) {
@@ -149,7 +150,7 @@ PEERKIT_DECL std::string provider_table::advise_syntax(std::string_view text, er
         if (find(word) == nullptr) return peerkit::explain({}, word, "write key=value");
         return "write several strategies in parentheses: first_of(" + word + ", ...)";
     }
-    if (expected != "strategy" || why == discovery_error::too_deep) return {};
+    if (expected != "strategy") return {};
     if (there == '(') return "write first_of or all_of before the parenthesis";
     if (before.ends_with(',')) return "a strategy is missing after the comma: add one, or remove the comma";
     if (before.ends_with('(')) return "list strategies inside the parentheses, as in first_of(mdns, static peers=db1)";

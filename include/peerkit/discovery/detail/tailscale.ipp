@@ -92,6 +92,7 @@ PEERKIT_DECL step tailscale::start_try(time_point now) {
     waiting_ = false;
     last_error_.reset();
     missing_.clear();
+    refusal_.reset();
     return ask(now);
 }
 
@@ -117,6 +118,8 @@ PEERKIT_DECL step tailscale::end_try(time_point now) {
     if (why == discovery_error::unavailable && !options_.sockets.empty())
         why = {discovery_error::unavailable, why.position(), "check that Tailscale is installed and running"};
     bool const knows_state = why == discovery_error::not_running;
+    // A refusal is only a warning if no other source has made up for it.
+    if (refusal_ && !knows_state) told_.push_back(*std::exchange(refusal_, std::nullopt));
     tell_missing(why == discovery_error::unavailable);
     // A daemon may be ready later; a wrong document stays wrong.
     bool const asks_daemon = !options_.sockets.empty() || !options_.commands.empty();
@@ -174,6 +177,9 @@ PEERKIT_DECL void tailscale::tell_why_not(std::string_view detail) {
     if (!detail.empty()) text.append(": ").append(detail);
     bool const is_wrong_file = asks_by<read_file>() && *last_error_ != discovery_error::unavailable;
     if (is_wrong_file) text.append(": not what `tailscale status --json` prints");
+    bool const is_refusal =
+        *last_error_ == discovery_error::http_refused || *last_error_ == discovery_error::command_failed;
+    if (is_refusal && !refusal_) refusal_ = notice{notice::severity::warning, *last_error_, "tailscale: " + text};
     told_.push_back(
         {is_wrong_file ? notice::severity::warning : notice::severity::info, *last_error_, std::move(text)});
 }

@@ -12,7 +12,9 @@ namespace discovery {
 PEERKIT_DECL result<void> tailscale_status_parser::parse(std::string_view document, tailscale_filter const& filter,
                                                          tailscale_status& out) {
     out.clear();
-    if (document.size() > filter.max_document) return fail(discovery_error::too_large, document.size(), "document");
+    if (document.size() > filter.max_document)
+        return fail(discovery_error::too_large, peerkit::detail::bytes_over(filter.max_document, document.size()),
+                    "document");
     copy_.reserve(document.size() + simdjson::SIMDJSON_PADDING);
     copy_.assign(document);
     return parse_padded(simdjson::padded_string_view{copy_.data(), copy_.size(), copy_.capacity()}, filter, out);
@@ -21,7 +23,9 @@ PEERKIT_DECL result<void> tailscale_status_parser::parse(std::string_view docume
 PEERKIT_DECL result<void> tailscale_status_parser::parse_padded(simdjson::padded_string_view document,
                                                                 tailscale_filter const& filter, tailscale_status& out) {
     out.clear();
-    if (document.size() > filter.max_document) return fail(discovery_error::too_large, document.size(), "document");
+    if (document.size() > filter.max_document)
+        return fail(discovery_error::too_large, peerkit::detail::bytes_over(filter.max_document, document.size()),
+                    "document");
     std::string_view const text{document.data(), document.size()};
     std::size_t const mark = byte_order_mark(text);
     text_ = text.substr(mark);
@@ -32,6 +36,7 @@ PEERKIT_DECL result<void> tailscale_status_parser::parse_padded(simdjson::padded
     read_document(simdjson::padded_string_view{text_.data(), text_.size(), document.capacity() - mark});
     if (fault_) {
         out.clear();
+        if (fault_->detail() != error_detail::offset) return fail(*fault_);
         return fail(fault_->at(fault_->position() + mark, fault_->field().data()));
     }
     selection_.finish();

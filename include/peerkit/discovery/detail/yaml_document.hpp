@@ -75,7 +75,9 @@ private:
     [[nodiscard]] bool start() {
         // libyaml checks these in quadratic time, before it reports the first event.
         for (std::size_t at = 0, count = 0; (at = text_.find("%TAG", at)) != std::string_view::npos; ++at) {
-            if (++count > max_tag_directives) return refuse(place_of_byte(at), "too many %TAG directives: remove them");
+            if (++count > max_tag_directives)
+                return refuse(place_of_byte(at),
+                              "more than " + std::to_string(max_tag_directives) + " %TAG directives: remove them");
         }
         if (yaml_parser_initialize(&parser_) == 0) return refuse({}, "out of memory");
         yaml_parser_set_encoding(&parser_, YAML_UTF8_ENCODING);
@@ -122,7 +124,9 @@ private:
             return refuse(node.place, "custom tags are not supported: write out the value");
         if (!is_scalar) {
             node.type = is_mapping ? yaml_node::kind::mapping : yaml_node::kind::sequence;
-            return depth < max_depth ? read_children(node, depth + 1) : refuse(node.place, "this is nested too deeply");
+            return depth < max_depth
+                       ? read_children(node, depth + 1)
+                       : refuse(node.place, "this is nested more than " + std::to_string(max_depth) + " levels deep");
         }
         node.text.assign(reinterpret_cast<char const*>(event_.data.scalar.value), event_.data.scalar.length);
         constexpr std::array<std::string_view, 5> nulls{"", "~", "null", "Null", "NULL"};

@@ -268,7 +268,7 @@ struct cares_resolver::engine {
         }
         detail::hosts_entry const listed = self->hosts.find(request.host, request.families);
         auto answer = co_await look_up<discovery::resolved>(std::move(self), std::move(stop), std::move(questions),
-                                                            listed.limit(lookup_bound(request)));
+                                                            listed.limit(request));
         co_return listed.add_to(std::move(answer));
     }
     template <typename Outcome>

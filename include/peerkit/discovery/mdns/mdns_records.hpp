@@ -86,8 +86,8 @@ public:
     /// Makes the records of a publication.
     ///
     /// @par Errors
-    /// `bad_option` with the field "service", "instance", "host", "port" or "text"; `too_large` with the size in bytes
-    /// if the records do not fit into one packet.
+    /// `bad_option` with the field "service", "instance", "host", "port" or "text"; `too_large` if the records do not
+    /// fit into one packet.
     [[nodiscard]] PEERKIT_DECL static result<mdns_records> make(mdns_publication const& from, std::string_view instance,
                                                                 std::string_view host);
 

@@ -77,13 +77,13 @@ PEERKIT_DECL asio::awaitable<http_exchange> http_client_connection::exchange(std
     return exchange_http(std::shared_ptr<asio::ip::tcp::socket>{self, &socket_}, std::move(request), parser);
 }
 
-PEERKIT_DECL error http_client_connection::failure(http_exchange const& ended, std::size_t max_bytes) {
+PEERKIT_DECL error http_client_connection::failure(http_exchange const& ended) {
 #ifdef PEERKIT_HTTPS
     if (tls_ && !ended.answered) return tls_->failure(ended.broken);
     if (tls_ && ended.broken && ended.broken.category() != asio::error::get_system_category())
         return tls_stream::failure_in_answer(ended.broken);
 #endif
-    return ended.failure(max_bytes);
+    return ended.failure();
 }
 
 PEERKIT_DECL bool http_client_connection::idle() { return sys::peek(socket_.native_handle()) == sys::waiting::nothing; }
@@ -170,7 +170,7 @@ struct http_client::shared {
                 connection = nullptr;
                 continue;
             }
-            if (!parser.complete()) co_return fail(connection->failure(ended, what.max_bytes));
+            if (!parser.complete()) co_return fail(connection->failure(ended));
             http_message got = parser.take();
             std::string_view const encoding = got.header("content-encoding");
             if (!encoding.empty() && !peerkit::detail::equals_folded(encoding, "identity"))
@@ -228,7 +228,8 @@ PEERKIT_DECL http_answer http_client::ask(std::shared_ptr<shared> self, std::sha
     if (auto const ok = check_http_request(what); !ok) co_return fail(ok.error());
     if (stop->stopped()) co_return fail(discovery_error::unavailable, ECANCELED, "http");
     if (self->full() && self->waiting.size() >= self->options.most_waiting)
-        co_return fail(discovery_error::unavailable, EAGAIN, "http queue");
+        co_return fail(discovery_error::too_many, peerkit::detail::count_over(self->options.most_waiting),
+                       "waiting HTTP requests");
 
     duration const limit = std::clamp<duration>(what.timeout, duration::zero(), std::chrono::hours{24});
     auto const attempt = std::make_shared<stop_state>();

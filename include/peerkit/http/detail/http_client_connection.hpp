@@ -59,7 +59,7 @@ public:
                                                                   tls_trust& trust);
     [[nodiscard]] PEERKIT_DECL asio::awaitable<http_exchange> exchange(std::string request, http_parser& parser);
     /// Returns why an exchange has no answer: as `http_exchange::failure` does, or with the reason that TLS gives.
-    [[nodiscard]] PEERKIT_DECL error failure(http_exchange const& ended, std::size_t max_bytes);
+    [[nodiscard]] PEERKIT_DECL error failure(http_exchange const& ended);
 
     /// Returns false if the server has closed the connection meanwhile, or sent what no request asked for.
     [[nodiscard]] PEERKIT_DECL bool idle();

@@ -85,7 +85,7 @@ struct http_exchange {
 
     /// The error for a strategy if there is no answer: `unavailable` (errno, 0 if there is none), `too_large`,
     /// `bad_reply` (position: offset in the answer).
-    [[nodiscard]] PEERKIT_DECL error failure(std::size_t max_bytes) const noexcept;
+    [[nodiscard]] PEERKIT_DECL error failure() const noexcept;
 };
 
 /// Sends a request and reads the answer, at the same time: a server may answer before it has the whole request, and

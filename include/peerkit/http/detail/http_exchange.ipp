@@ -125,6 +125,7 @@ PEERKIT_DECL asio::awaitable<result<void>> connect_to(asio::ip::tcp::socket& soc
         discovery::resolve_name wanted;
         wanted.host = where.host_name();
         wanted.timeout = until - clock::now();
+        wanted.needs_all = false;
         auto found = co_await names.resolve(stop, std::move(wanted));
         if (!found) co_return fail(found.error());
         constexpr std::size_t most_addresses = 16;
@@ -149,7 +150,7 @@ PEERKIT_DECL asio::awaitable<result<void>> connect_to(asio::ip::tcp::socket& soc
     co_return fail(net_error::dial_failed, system_code(ec), "tcp");
 }
 
-PEERKIT_DECL error http_exchange::failure(std::size_t max_bytes) const noexcept {
+PEERKIT_DECL error http_exchange::failure() const noexcept {
     using enum discovery::discovery_error;
     bool const of_system = broken.category() == asio::error::get_system_category();
     std::uint64_t const code = of_system ? system_code(broken) : 0;
@@ -157,8 +158,7 @@ PEERKIT_DECL error http_exchange::failure(std::size_t max_bytes) const noexcept 
     if (!answered) return {unavailable, code, "the server closed the connection; if it speaks TLS, write https://"};
     if (broken) return {unavailable, code, "receive"};
     error const why = read ? error{bad_reply} : read.error();
-    if (why == net_error::http_body_too_large) return {too_large, max_bytes, "http body"};
-    return {bad_reply, why.position(), why.field().data()};
+    return {why.detail() == error_detail::excess ? too_large : bad_reply, why.position(), why.field().data()};
 }
 
 PEERKIT_DECL error why_ended(watchdog const& guard, duration limit, error const& otherwise) noexcept {
@@ -193,7 +193,7 @@ PEERKIT_DECL asio::awaitable<result<discovery::http_reply>> http_get(asio::any_i
     std::string text = http_request_text(asked, request.host, false);
     http_parser parser = http_parser::of_answer(request.max_bytes);
     http_exchange const ended = co_await exchange_http(socket, std::move(text), parser);
-    if (!parser.complete()) co_return fail(why_ended(guard, request.timeout, ended.failure(request.max_bytes)));
+    if (!parser.complete()) co_return fail(why_ended(guard, request.timeout, ended.failure()));
     http_message got = parser.take();
     co_return discovery::http_reply{got.status, std::move(got.body)};
 }

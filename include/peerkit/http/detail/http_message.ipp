@@ -69,7 +69,7 @@ PEERKIT_DECL void http_parser::take_body(std::string_view& rest) {
     }
     std::string& body = made_.body;
     if (part.size() > limits_.body - body.size())
-        return refuse(net_error::http_body_too_large, limits_.body, "http body");
+        return refuse(net_error::http_body_too_large, peerkit::detail::bytes_over(limits_.body), "http body");
     constexpr std::size_t spare = 64;
     if (std::size_t const needed = body.size() + part.size() + spare; !requests_ && body.capacity() < needed)
         body.reserve(std::max(needed, 2 * body.size()));
@@ -92,7 +92,8 @@ PEERKIT_DECL void http_parser::take_line(std::string_view& rest) {
     std::string_view line = rest.substr(0, end);
     std::size_t const taken = line.size() + (end != rest.npos ? 1 : 0);
     if (taken > limits_.head - line_bytes_)
-        return refuse(net_error::http_head_too_large, limits_.head, requests_ && at_ == where::start ? "URL" : "head");
+        return refuse(net_error::http_head_too_large, peerkit::detail::bytes_over(limits_.head),
+                      requests_ && at_ == where::start ? "URL" : "head");
     line_bytes_ += taken;
     consumed_ += taken;
     rest.remove_prefix(taken);
@@ -177,7 +178,7 @@ PEERKIT_DECL void http_parser::on_header(std::string_view line, std::uint64_t be
         return refuse(net_error::http_bad_header, begin, "header");
     if (at_ == where::trailer) return; // trailers may be dropped (RFC 9110, 6.5.1)
     if (made_.headers.size() == limits_.headers)
-        return refuse(net_error::http_head_too_large, limits_.headers, "headers");
+        return refuse(net_error::http_head_too_large, peerkit::detail::count_over(limits_.headers), "headers");
     std::string name = http_syntax::lowered(line.substr(0, colon));
     std::string_view const value = http_syntax::trimmed(line.substr(colon + 1));
     if (name == "content-length") {
@@ -223,7 +224,7 @@ PEERKIT_DECL void http_parser::on_head_end(std::uint64_t begin) {
         return;
     }
     if (lines_left_ == 0 && left_ > limits_.body)
-        return refuse(net_error::http_body_too_large, limits_.body, "http body");
+        return refuse(net_error::http_body_too_large, peerkit::detail::bytes_over(limits_.body, left_), "http body");
     if (!requests_ && !chunked_ && !has_length_) {
         to_end_ = true;
         made_.keep_alive = false;
@@ -238,7 +239,7 @@ PEERKIT_DECL void http_parser::on_chunk_size(std::string_view line, std::uint64_
     if (wrong != std::errc{} || (!extension.empty() && extension.front() != ';'))
         return refuse(net_error::http_bad_chunk, begin, "http body");
     if (lines_left_ == 0 && left_ > limits_.body - made_.body.size())
-        return refuse(net_error::http_body_too_large, limits_.body, "http body");
+        return refuse(net_error::http_body_too_large, peerkit::detail::bytes_over(limits_.body), "http body");
     at_ = left_ == 0 ? where::trailer : where::body;
 }
 

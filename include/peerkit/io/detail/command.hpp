@@ -208,7 +208,8 @@ template <std::convertible_to<asio::any_io_executor> Executor>
         co_return fail(discovery_error::timed_out, detail::in_milliseconds(request.timeout), "command");
     }
     if (stopped) co_return fail(discovery_error::unavailable, ECANCELED, "command");
-    if (output->overflowed()) co_return fail(discovery_error::too_large, request.max_bytes, "standard output");
+    if (output->overflowed())
+        co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(request.max_bytes), "standard output");
     if (!status) co_return fail(status.error());
     co_return discovery::command_exit{*status, output->take_text(), diagnostics->take_text()};
 }

@@ -89,7 +89,8 @@ namespace detail {
         std::size_t const got =
             co_await pipe.async_read_some(asio::buffer(block), asio::redirect_error(asio::use_awaitable, ended));
         std::string all = remember_pipe(about, std::string_view{block}.substr(0, got));
-        if (all.size() > max_bytes) co_return fail(discovery_error::too_large, max_bytes, "pipe");
+        if (all.size() > max_bytes)
+            co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(max_bytes), "pipe");
         if (!ended) continue;
         if (!sys::is_end(ended))
             co_return fail(discovery_error::unavailable, stop->stopped() ? ECANCELED : system_code(ended), "pipe");
@@ -100,7 +101,7 @@ namespace detail {
 
 /// Carries out `discovery::read_file` for regular files and pipes. At most 64 KiB are read in one turn, then everything
 /// else on `executor` has its turn. A file system that does not answer still blocks.
-/// @par Errors `unavailable` (errno; EINVAL: neither; ECANCELED: stopped), `too_large` (the limit), `empty_document` (a
+/// @par Errors `unavailable` (errno; EINVAL: neither; ECANCELED: stopped), `too_large`, `empty_document` (a
 /// pipe from which nothing came)
 template <std::convertible_to<asio::any_io_executor> Executor>
 [[nodiscard]] asio::awaitable<result<discovery::file_text>> read_file(Executor executor,
@@ -115,7 +116,8 @@ template <std::convertible_to<asio::any_io_executor> Executor>
     if (auto const opened = detail::open_file(request.path, file, about); !opened) co_return fail(opened.error());
     if (about.is_pipe()) co_return co_await read_pipe(executor, std::move(stop), std::move(file), request.max_bytes);
     std::uint64_t const size = about.size();
-    if (size > request.max_bytes) co_return fail(discovery_error::too_large, request.max_bytes, "file");
+    if (size > request.max_bytes)
+        co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(request.max_bytes, size), "file");
 
     discovery::file_text read;
     read.stamp = stamp_of(about);
@@ -130,7 +132,8 @@ template <std::convertible_to<asio::any_io_executor> Executor>
         if (failed != 0) co_return detail::file_failed(failed);
         read.text.resize(before + got);
         if (got == 0) co_return read;
-        if (read.text.size() > request.max_bytes) co_return fail(discovery_error::too_large, request.max_bytes, "file");
+        if (read.text.size() > request.max_bytes)
+            co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(request.max_bytes), "file");
         co_await asio::post(executor, asio::use_awaitable);
         if (stop->stopped()) co_return detail::file_failed(ECANCELED);
     }

@@ -25,6 +25,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -78,9 +79,12 @@ public:
     bool send(byte_view bytes, bool more = false) {
         if (finishing_ || !socket_.is_open()) return true;
         ++frames_;
-        if (bytes.size() > bounds_.write_queue - queue_.size() ||
-            counted_->stream_bytes_waiting + bytes.size() > bounds_.write_queues) {
-            failure_ = error{net_error::write_queue_full, bounds_.write_queue, "stream"};
+        std::uint64_t const here = queue_.size() + bytes.size(), total = counted_->stream_bytes_waiting + bytes.size();
+        if (here > bounds_.write_queue || total > bounds_.write_queues) {
+            using peerkit::detail::bytes_over;
+            failure_ = here > bounds_.write_queue
+                           ? error{net_error::write_queue_full, bytes_over(bounds_.write_queue, here), "stream"}
+                           : error{net_error::write_queue_full, bytes_over(bounds_.write_queues, total), "all streams"};
             abort();
             return false;
         }

@@ -12,6 +12,7 @@
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/io/detail/file_read.hpp>
+#include <peerkit/io/resolver.hpp>
 #include <peerkit/sys/file.hpp>
 #include <peerkit/sys/names.hpp>
 
@@ -36,21 +37,26 @@ namespace net::detail {
 /// Its addresses supplement those from DNS instead of overriding them. Containers and Debian machines list their own
 /// host name in the file, which would otherwise hide the peers that share the name in DNS.
 struct hosts_entry {
-    /// How long a lookup waits for DNS if the file has the name. A network that relies on the file may have no DNS.
+    /// How long a lookup that needs only one address waits for DNS if the file has the name.
     static constexpr duration dns_timeout = std::chrono::milliseconds{500};
 
     std::vector<ip_address> addresses{};
 
-    /// Returns the time limit for DNS, given that of the lookup.
-    [[nodiscard]] duration limit(duration bound) const noexcept {
-        return addresses.empty() ? bound : std::min(bound, dns_timeout);
+    /// Returns the time limit for DNS.
+    [[nodiscard]] duration limit(discovery::resolve_name const& request) const noexcept {
+        duration const bound = lookup_bound(request);
+        return addresses.empty() || request.needs_all ? bound : std::min(bound, dns_timeout);
     }
-    /// Returns the answer of DNS plus these addresses, or these alone if DNS has failed. Cancellation stays an error.
+    /// Returns the answer of DNS plus these addresses, or these and the failure of DNS. Cancellation stays an error.
     [[nodiscard]] result<discovery::resolved> add_to(result<discovery::resolved> answer) const {
         bool const is_cancelled = !answer && answer.error() == discovery::discovery_error::unavailable &&
                                   answer.error().position() == ECANCELED;
         if (addresses.empty() || is_cancelled) return answer;
-        if (!answer) answer = discovery::resolved{};
+        if (!answer) {
+            discovery::resolved without_dns;
+            if (answer.error() != discovery::discovery_error::unresolved) without_dns.dns_failure = answer.error();
+            answer = std::move(without_dns);
+        }
         std::vector<ip_address>& all = answer->addresses;
         for (ip_address const& address : addresses) {
             if (std::find(all.begin(), all.end(), address) == all.end()) all.push_back(address);

@@ -254,7 +254,7 @@ private:
         detail::hosts_entry listed;
         if (std::same_as<Ask, ask_system> && request.host.ends_with('.'))
             listed = self->hosts.find(request.host, request.families);
-        auto got = co_await ask(std::move(self), std::move(stop), key, asked, listed.limit(lookup_bound(request)));
+        auto got = co_await ask(std::move(self), std::move(stop), key, asked, listed.limit(request));
         if (!got) co_return listed.add_to(fail(got.error()));
         answer.addresses = std::move(got->addresses);
         co_return listed.add_to(std::move(answer));

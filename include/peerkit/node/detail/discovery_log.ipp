@@ -29,10 +29,9 @@ PEERKIT_DECL bool discovery_log::add(discovery::notice const& notice) {
     std::string const line = to_string(notice);
     if (current_.notices.contains(line)) return false;
     if (current_.notices.size() < max_remembered) current_.notices.insert(line);
-    bool const is_warning = notice.level == discovery::notice::severity::warning && notice.what.domain() == "discovery";
-    if (is_warning && current_.warnings.size() < max_warnings) {
+    if (notice.level == discovery::notice::severity::warning && current_.warnings.size() < max_warnings) {
         current_.warnings.push_back(
-            notice.whole || notice.text.empty() ? line : notice.text + ": " + std::string{notice.what.sentence()});
+            notice.whole || notice.text.empty() ? line : notice.text + ": " + discovery::detail::cause_of(notice.what));
     }
     return !previous_.notices.contains(line);
 }

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NODE_DETAIL_DISCOVERY_REPORT_IPP
 #define PEERKIT_NODE_DETAIL_DISCOVERY_REPORT_IPP
 
+#include <peerkit/discovery/error.hpp>
 #include <peerkit/gossip/contact_error.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/node/discovery_report.hpp>
@@ -44,7 +45,9 @@ inline constexpr std::size_t max_named = 3;
         finding.text += " returned no candidates";
         finding.advice = advice_for_empty_source(source.name);
         break;
-    case failed: finding.text += " failed: " + (source.why ? reason_for(*source.why) : "unknown error"); break;
+    case failed:
+        finding.text += " failed: " + (source.why ? discovery::detail::cause_of(*source.why) : "unknown error");
+        break;
     }
     return finding;
 }

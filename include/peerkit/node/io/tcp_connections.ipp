@@ -143,7 +143,11 @@ PEERKIT_DECL asio::awaitable<void> tcp_connections::serve(pointer self, gossip::
     });
     if (reason) ++context.counters()->streams_broken;
     if (context.stopped() || stream->finishing()) co_return;
-    if (!answered) {
+    if (!answered && reason == wire::wire_error::bad_length) {
+        // The position is the frame length, that is, the first four bytes of the reply.
+        bool const is_http = reason->position() == load_big<std::uint32_t>(as_bytes("HTTP").data());
+        reason = is_http ? gossip::contact_error::speaks_http : gossip::contact_error::other_protocol;
+    } else if (!answered) {
         if (auto const cause = self->unanswered_.closed(dialled, context.now() - opened_at)) reason = cause;
     }
     self->on_closed(id, reason);

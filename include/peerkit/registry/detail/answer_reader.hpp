@@ -60,7 +60,9 @@ public:
     /// bounds; position: an offset. After an error `out` is empty.
     [[nodiscard]] result<void> read(std::string_view body, answer& out) {
         out.clear();
-        if (body.size() > max_body_) return fail(discovery::discovery_error::too_large, body.size(), "document");
+        if (body.size() > max_body_)
+            return fail(discovery::discovery_error::too_large, peerkit::detail::bytes_over(max_body_, body.size()),
+                        "document");
         copy_.reserve(body.size() + simdjson::SIMDJSON_PADDING);
         copy_.assign(body);
         return read_padded(simdjson::padded_string_view{copy_.data(), copy_.size(), copy_.capacity()}, out);
@@ -69,7 +71,9 @@ public:
     /// The same without a copy of the text, which must be valid as long as `out` is used.
     [[nodiscard]] result<void> read_padded(simdjson::padded_string_view body, answer& out) {
         out.clear();
-        if (body.size() > max_body_) return fail(discovery::discovery_error::too_large, body.size(), "document");
+        if (body.size() > max_body_)
+            return fail(discovery::discovery_error::too_large, peerkit::detail::bytes_over(max_body_, body.size()),
+                        "document");
         text_ = {body.data(), body.size()};
         out_ = &out;
         fault_.reset();

@@ -91,11 +91,8 @@ PEERKIT_DECL client_answer consul::refusal(client_task task, discovery::http_rep
     bool const about_check = task != client_task::list && (task != client_task::enroll || registered_);
     if (about_check && (reply.status == 404 || unheard)) return lost{};
     bool const denied = reply.status == 401 || reply.status == 403;
-    // The server's TLS port was asked without TLS: another registry may be written rightly.
-    bool const wants_tls = said.find("HTTP request to an HTTPS server") != std::string::npos;
-    bool const elsewhere = reply.status >= 500 || reply.status == 429 || reply.status == 404 || wants_tls;
     return refused{denied ? error{discovery_error::not_permitted} : error{discovery_error::http_refused, reply.status},
-                   std::move(said), discovery::detail::retry_after(reply), elsewhere};
+                   std::move(said), discovery::detail::retry_after(reply)};
 }
 
 struct consul::instance {
@@ -170,12 +167,12 @@ PEERKIT_DECL client_answer consul::take_list(discovery::http_reply const& reply,
         }
         return true;
     });
-    if (!sound) return refused{.elsewhere = true};
+    if (!sound) return refused{};
     if (unusable > most_told) all.missing += " and " + std::to_string(unusable - most_told) + " more";
     if (reply.header("x-consul-results-filtered-by-acls") == "true") {
         std::string said =
             "the token may not read every instance of " + options_.service + ": it needs node:read and service:read";
-        if (rows == 0) return refused{discovery_error::not_permitted, std::move(said), {}, false};
+        if (rows == 0) return refused{discovery_error::not_permitted, std::move(said)};
         all.missing = std::move(said);
         all.why_missing = discovery_error::not_permitted;
     } else if (rows == 0 && who.token.empty() && reply.header("x-consul-default-acl-policy") == "deny") {

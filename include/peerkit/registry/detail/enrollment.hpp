@@ -7,7 +7,6 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/registry/client_options.hpp>
-#include <peerkit/registry/detail/server_list.hpp>
 #include <peerkit/registry/protocol.hpp>
 
 #include <algorithm>
@@ -105,14 +104,12 @@ public:
         paused_ = false;
         pause_.reset();
     }
-    /// Records that no registry has accepted the registration. The next try comes after a random delay, and not before
-    /// `retry_after`.
+    /// Records that no registry has accepted the registration. The next try comes after a random delay.
     template <Rng R>
-    void failed(duration retry_after, time_point now, R& rng) noexcept {
+    void failed(time_point now, R& rng) noexcept {
         if (state_ == enrollment_state::registering) state_ = enrollment_state::unregistered;
         unreachable(now);
-        duration const asked = std::clamp(retry_after, duration::zero(), server_list::longest_retry_after);
-        next_ = saturating_add(now, std::max(pause_.next(rng), asked));
+        next_ = saturating_add(now, pause_.next(rng));
         paused_ = true;
     }
     /// Records that no registry has answered.

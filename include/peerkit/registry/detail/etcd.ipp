@@ -31,7 +31,7 @@ PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task ta
         made.body = std::move(body.close('}')).text();
         return made;
     };
-    if (logs_in_ && token_.empty()) {
+    if (needs_token()) {
         std::string_view user = options_.user, password = options_.password;
         if (password.empty()) password = who.token;
         if (user.empty()) {
@@ -80,7 +80,7 @@ PEERKIT_DECL client_answer etcd::answer(client_task task, discovery::http_reply 
     if (task == client_task::renew && is_missing_) task = client_task::enroll;
     logs_in_ = logs_in_at(who); // a hedged request may have gone to another registry since
     if (reply.status != 200) return refusal(task, reply);
-    if (logs_in_ && token_.empty()) return take_token(reply.body);
+    if (needs_token()) return take_token(reply.body);
     switch (task) {
     case client_task::enroll:
         if (lease_.empty()) return take_lease(reply.body);
@@ -136,14 +136,21 @@ PEERKIT_DECL client_answer etcd::refusal(client_task task, discovery::http_reply
         return nested ? json_reply::object_in(v, take) : take(key, v);
     });
     if (!json) no.said = first_words(reply.body);
-    constexpr std::uint64_t not_found = 5, denied = 7, exhausted = 8, unavailable = 14, unauthenticated = 16;
+    constexpr std::uint64_t not_found = 5, denied = 7, unauthenticated = 16;
     if (code == not_found && task != client_task::list) return lost{};
     auto const says = [&no](std::string_view words) { return no.said.find(words) != std::string::npos; };
     // Tokens that name a revision of users and roles are void after any change of these. The codes are those of
     // other errors, too: a wrong password, say.
     bool const outdated = says("revision of auth store is old") || says("revision in header is old");
-    if ((code == unauthenticated || outdated) && logs_in_ && !std::exchange(renewed_token_, true)) {
+    // Clients get their passwords before an operator enables authentication, and work without a token until then.
+    if (needs_token() && says("authentication is not enabled")) {
+        auth_is_off_ = true;
+        return more{};
+    }
+    bool const was_enabled = auth_is_off_ && (code == denied || says("user name is empty"));
+    if ((code == unauthenticated || outdated || was_enabled) && logs_in_ && !std::exchange(renewed_token_, true)) {
         token_.clear(); // it has expired
+        auth_is_off_ = false;
         return more{};
     }
     bool const no_right = code == unauthenticated || code == denied || outdated || reply.status == 401 ||
@@ -152,9 +159,6 @@ PEERKIT_DECL client_answer etcd::refusal(client_task task, discovery::http_reply
     no.why = no_right ? error{discovery_error::not_permitted}
                       : error{discovery_error::http_refused, reply.status == 200 ? 0 : reply.status};
     no.retry_after = discovery::detail::retry_after(reply);
-    // A member without a leader, one that is full or too busy, no etcd, or one without a gateway: another may do.
-    no.elsewhere =
-        reply.status >= 500 || reply.status == 429 || reply.status == 404 || code == exhausted || code == unavailable;
     // etcd gives no advice for errors that a user can fix.
     std::string_view advice;
     if (!json && reply.status == 404) {
@@ -177,8 +181,7 @@ PEERKIT_DECL client_answer etcd::take_token(std::string_view body) {
     bool const sound = json_->read_object(body, [&](std::string_view key, json_reply::value& v) {
         return key != "token" || json_reply::read(v, token, longest_token);
     });
-    if (!sound || token.empty() || token.size() == longest_token || !detail::is_one_word(token))
-        return refused{.elsewhere = true};
+    if (!sound || token.empty() || token.size() == longest_token || !detail::is_one_word(token)) return refused{};
     token_ = std::move(token);
     return more{};
 }
@@ -203,7 +206,7 @@ struct etcd_lease {
 PEERKIT_DECL client_answer etcd::take_lease(std::string_view body) {
     detail::etcd_lease got;
     bool const sound = json_->read_object(body, [&](auto key, auto& v) { return got.read(key, v); });
-    if (!sound || got.id == 0 || got.seconds == 0) return refused{.elsewhere = true};
+    if (!sound || got.id == 0 || got.seconds == 0) return refused{};
     lease_ = std::to_string(got.id);
     life_ = got.life();
     granted_ = true;
@@ -220,7 +223,7 @@ PEERKIT_DECL client_answer etcd::take_renewal(discovery::http_reply const& reply
             return key != "result" || json_reply::object_in(v, [&](auto name, auto& in) { return got.read(name, in); });
         });
     if (whole && failed) return refusal(client_task::renew, reply);
-    if (!whole || got.id == 0) return refused{.elsewhere = true};
+    if (!whole || got.id == 0) return refused{};
     if (got.seconds == 0) return lost{};
     life_ = got.life();
     return known{.time_to_live = life_};
@@ -271,7 +274,7 @@ PEERKIT_DECL client_answer etcd::take_range(std::string_view body, registrant co
             return detail::take_row(row, prefix, newest, all.found);
         });
     });
-    if (!sound || revision == 0) return refused{.elsewhere = true};
+    if (!sound || revision == 0) return refused{};
     // A lease outlives its key if an operator deletes that.
     auto const own = lease_.empty() ? std::nullopt : candidate_of(who.record);
     is_missing_ = own && std::find(all.found.begin(), all.found.end(), *own) == all.found.end();

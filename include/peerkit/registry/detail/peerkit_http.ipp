@@ -95,8 +95,13 @@ PEERKIT_DECL client_answer peerkit_http::answer(client_task task, discovery::htt
                                                 registrant const& who) {
     if (reply.status == 304 && task == client_task::list && who.begins) return unchanged{};
     registry::answer& said = state_->said;
-    if (auto const sound = state_->reader.read(reply.body, said); !sound)
-        return refused{discovery::discovery_error::bad_reply, {}, discovery::detail::retry_after(reply), true};
+    bool const is_success = reply.status == 200 || reply.status == 202;
+    auto const not_a_registry = [&] { // such as a proxy in front of one
+        using enum discovery::discovery_error;
+        return refused{is_success ? error{bad_reply} : error{http_refused, reply.status},
+                       is_success ? "" : first_words(reply.body), discovery::detail::retry_after(reply)};
+    };
+    if (!state_->reader.read(reply.body, said)) return not_a_registry();
     if (said.error && error_of(said.error->code) == registry_error::challenge && said.challenge) {
         challenge_ = *said.challenge;
         return challenged{{challenge_.begin(), challenge_.end()}, subject_of(registration_of(who))};
@@ -104,18 +109,18 @@ PEERKIT_DECL client_answer peerkit_http::answer(client_task task, discovery::htt
     bool const follows = task == client_task::list && follows_;
     if (follows && said.error && error_of(said.error->code) == registry_error::snapshot_needed) return list_anew();
     if (said.error) return refusal(*said.error, reply);
-    if (reply.status != 200 && reply.status != 202) return refused{.elsewhere = true};
+    if (!is_success) return not_a_registry();
     std::chrono::seconds const interval{said.heartbeat_interval_s};
     switch (task) {
     case client_task::enroll: {
         auto const record = wire::record_view::parse(who.record);
-        if (!record || said.id != record->id() || !said.lease) return refused{.elsewhere = true};
+        if (!record || said.id != record->id() || !said.lease) return refused{};
         id_ = said.id;
         lease_ = said.lease;
         return known{interval * 3, interval, detail::candidates_in(said)};
     }
     case client_task::renew:
-        if (said.status.empty()) return refused{.elsewhere = true};
+        if (said.status.empty()) return refused{};
         return known{interval * 3, interval, {}};
     case client_task::leave: return gone{};
     case client_task::list: return follows ? take_changes(said) : take_page(said, reply, who);
@@ -229,13 +234,9 @@ PEERKIT_DECL client_answer peerkit_http::refusal(error_answer const& said, disco
     auto const known_as = error_of(said.code);
     if (known_as == registry_error::unknown_node) return lost{};
     bool const foreign = known_as == registry_error::wrong_network;
-    bool const elsewhere = !known_as || foreign || is_transient(*known_as) || *known_as == registry_error::not_found ||
-                           *known_as == registry_error::wrong_registry || *known_as == registry_error::unauthorized ||
-                           reply.status >= 500 || reply.status == 429;
     duration const wait =
         said.retry_after_s != 0 ? std::chrono::seconds{said.retry_after_s} : discovery::detail::retry_after(reply);
-    return refused{said.to_error(), said.message.substr(0, refused::most_words), foreign ? foreign_rests : wait,
-                   elsewhere};
+    return refused{said.to_error(), said.message.substr(0, refused::most_words), foreign ? foreign_rests : wait};
 }
 
 } // namespace registry

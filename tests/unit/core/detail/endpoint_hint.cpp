@@ -44,7 +44,7 @@ TEST_CASE("what has no right form is named") {
              written{"db1 ", "remove the surrounding whitespace"},
              written{"\"db1\"", "write it without quotes"},
              written{"db1 db2", "it is more than one word: write host:port"},
-             written{"fe80::1%eth0", "IPv6 zone ids are not supported: use another address of that host"},
+             written{"fe80::1%eth0", "leave out the zone, as in [fe80::2]:9000: a node finds the interface itself"},
              written{"10.0.0.0/24", "it is a subnet: list its addresses individually"},
              written{"db1/9100", "'/' cannot be in a host name: write host:port"},
              written{"10.0.0.*", "wildcards are not supported: list the hosts individually"},

@@ -13,9 +13,9 @@ namespace discovery = peerkit::discovery;
 TEST_CASE("what is said of a label names its limit") {
     using peerkit::core_error;
     CHECK(discovery::detail::peer_advice("", {core_error::too_long, 40, "label key"}) ==
-          "a label key is limited to 31 bytes");
+          "a label key is limited to 31 bytes, and this one has 40");
     CHECK(discovery::detail::peer_advice("", {core_error::too_long, 200, "label value"}) ==
-          "a label value is limited to 127 bytes");
+          "a label value is limited to 127 bytes, and this one has 200");
     CHECK(discovery::detail::peer_advice("", {core_error::too_long, 17, "labels"}) ==
           "a peer can have at most 16 labels");
 }

@@ -28,7 +28,7 @@ TEST_CASE("entries beyond the limit are counted, refused ones included") {
     auto const list = found.take();
     REQUIRE_FALSE(list);
     CHECK(list.error() == discovery::discovery_error::too_large);
-    CHECK(list.error().position() == 4);
+    CHECK(list.error().message().find(": 4; the limit is 2 (entries)") != std::string::npos);
 }
 
 TEST_CASE("an entry that is taken back leaves no doubt behind, and its number to the next one") {

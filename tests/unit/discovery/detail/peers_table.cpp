@@ -128,7 +128,7 @@ TEST_CASE("the limits of lists hold for tables") {
     auto const many = parse_peers("host,port\na,1\nb,2\nc,3", {.max_entries = 2});
     REQUIRE_FALSE(many);
     CHECK(many.error() == discovery::discovery_error::too_large);
-    CHECK(many.error().position() == 3);
+    CHECK(many.error().message().find(": 3; the limit is 2") != std::string::npos);
 }
 
 } // namespace

@@ -148,7 +148,7 @@ TEST_CASE("a bad label refuses its entry and says where") {
     auto const long_value = refusal("db k=" + std::string(128, 'v'));
     CHECK(long_value.why == core_error::too_long);
     CHECK(long_value.why.position() == 128);
-    CHECK(long_value.advice == "a label value is limited to 127 bytes");
+    CHECK(long_value.advice == "a label value is limited to 127 bytes, and this one has 128");
     CHECK(value.advice == "a label cannot contain control characters");
     CHECK(peers("db k=" + std::string(127, 'v')).refused.empty());
 
@@ -205,7 +205,7 @@ TEST_CASE("too many entries, refused ones included, are an error with their numb
     auto const many = parse_peers("a, !, c d", {.max_entries = 3});
     REQUIRE_FALSE(many);
     CHECK(many.error() == discovery_error::too_large);
-    CHECK(many.error().position() == 4);
+    CHECK(many.error().message().find(": 4; the limit is 3") != std::string::npos);
     CHECK(many.error().field() == "entries");
 }
 
@@ -224,7 +224,7 @@ TEST_CASE("a text longer than its limit is an error with its size") {
     auto const large = parse_peers("abcde", {.max_bytes = 4});
     REQUIRE_FALSE(large);
     CHECK(large.error() == discovery_error::too_large);
-    CHECK(large.error().position() == 5);
+    CHECK(large.error().message() == "discovery: the input is too large: 5 bytes; the limit is 4 (text)");
     CHECK(large.error().field() == "text");
 }
 

@@ -52,7 +52,7 @@ TEST_CASE("a file above the limit is refused, at the limit read") {
     auto const got = read(scratch.write("eleven", "0123456789a"), 10);
     REQUIRE_FALSE(got);
     CHECK(got.error() == discovery_error::too_large);
-    CHECK(got.error().position() == 10);
+    CHECK(got.error().message().find("11 bytes; the limit is 10") != std::string::npos);
     // Files of the proc file system say that they are empty; what is read counts.
     CHECK(read("/proc/self/status", 10).error() == discovery_error::too_large);
     CHECK(read("/proc/self/status").value().text.size() > 10);

@@ -265,7 +265,7 @@ TEST_CASE("a reader that does not read is left when the queue is full, and nothi
     REQUIRE(f.until_ended());
     REQUIRE(*f.ended);
     CHECK(**f.ended == net_error::write_queue_full);
-    CHECK((*f.ended)->position() == 100000);
+    CHECK((*f.ended)->message().find(" bytes; the limit is 100000 (stream)") != std::string::npos);
 }
 
 TEST_CASE("what waits on all streams of a node together is bounded, and free again when a stream has ended") {

@@ -59,8 +59,15 @@ TEST_CASE("listed addresses follow those from DNS, and replace any failure but c
     CHECK(entry.add_to(peerkit::fail(discovery_error::timed_out))->addresses == std::vector{own});
     CHECK_FALSE(entry.add_to(peerkit::fail(discovery_error::unavailable, ECANCELED)));
     CHECK_FALSE(hosts_entry{}.add_to(peerkit::fail(discovery_error::unresolved)));
-    CHECK(entry.limit(std::chrono::seconds{5}) == hosts_entry::dns_timeout);
-    CHECK(hosts_entry{}.limit(std::chrono::seconds{5}) == std::chrono::seconds{5});
+}
+
+TEST_CASE("a listed name does not hide a slow or failing name server") {
+    hosts_entry const entry{{ip_address::v4(192, 0, 2, 1)}};
+    CHECK(entry.add_to(peerkit::fail(discovery_error::server_failed))->dns_failure == discovery_error::server_failed);
+    CHECK_FALSE(entry.add_to(peerkit::fail(discovery_error::unresolved))->dns_failure);
+    CHECK(entry.limit({}) == std::chrono::seconds{5});
+    CHECK(entry.limit({.needs_all = false}) == hosts_entry::dns_timeout);
+    CHECK(hosts_entry{}.limit({.needs_all = false}) == std::chrono::seconds{5});
 }
 
 } // namespace

@@ -38,17 +38,17 @@ TEST_CASE("a failure means a pause; when life is over the node is lost, and made
     enrollment e{registry::client_options{.time_to_live = 30s}};
     time_point t{};
     e.begins(7);
-    e.failed(0s, t, rng);
+    e.failed(t, rng);
     CHECK(e.state() == enrollment_state::unregistered);
     CHECK(e.next() <= t + 500ms);
     e.begins(7);
-    e.failed(40s, t, rng);
-    CHECK(e.due(7, t + 39s) == task::nothing);
-    CHECK(e.due(8, t + 39s) == task::nothing); // news wait, too
-    CHECK(e.due(7, t + 40s) == task::enroll);
+    e.failed(t, rng);
+    CHECK(e.due(7, e.next() - 1ms) == task::nothing);
+    CHECK(e.due(8, e.next() - 1ms) == task::nothing); // news wait, too
+    CHECK(e.due(7, e.next()) == task::enroll);
     e.begins(7);
     e.succeeded({}, t, rng);
-    e.failed(0s, t + 29s, rng);
+    e.failed(t + 29s, rng);
     CHECK(e.state() == enrollment_state::registered);
     e.unreachable(t + 30s);
     CHECK(e.state() == enrollment_state::lost);

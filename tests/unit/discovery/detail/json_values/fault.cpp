@@ -76,7 +76,7 @@ TEST_CASE("nesting up to the limit is sound and one more is too deep") {
     auto const fault = find_json_fault(nested(17), 16);
     REQUIRE(fault);
     CHECK(*fault == discovery_error::too_deep);
-    CHECK(fault->position() == 20);
+    CHECK(fault->message() == "discovery: the input is nested too deeply: more than the limit of 16 (levels)");
 }
 
 } // namespace

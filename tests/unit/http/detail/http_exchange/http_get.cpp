@@ -133,7 +133,7 @@ TEST_CASE("a body above the limit is refused with the limit") {
     auto const got = get(std::move(what));
     REQUIRE_FALSE(got);
     CHECK(got.error() == discovery_error::too_large);
-    CHECK(got.error().position() == 4999);
+    CHECK(got.error().message().find("more than the limit of 4999 bytes") != std::string::npos);
 }
 
 TEST_CASE("a server that says nothing is left when the time is over") {
