@@ -37,28 +37,9 @@ enum class error_detail : std::uint8_t {
     resolver,     ///< error code of the DNS library
     sqlite,       ///< extended result code of SQLite
     internal,     ///< a number that messages leave out
-    excess,       ///< a limit in the low 32 bits; the high bits hold the value that exceeded it, for messages
 };
 
 namespace detail {
-
-/// The layout of `error_detail::excess`.
-inline constexpr std::uint64_t excess_limit_mask = UINT32_MAX, excess_actual_mask = INT32_MAX;
-inline constexpr std::uint64_t excess_is_count = std::uint64_t{1} << 63U;
-
-/// Returns the position of an error about a size in bytes.
-/// @param actual 0 if reading has stopped at the limit; the message then says "more than", as it does from 2 GiB on
-[[nodiscard]] constexpr std::uint64_t bytes_over(std::uint64_t limit, std::uint64_t actual = 0) noexcept {
-    return (actual > excess_actual_mask ? 0 : actual << 32U) | (limit > excess_limit_mask ? excess_limit_mask : limit);
-}
-/// Returns the position of an error about a number of things, which its field names.
-[[nodiscard]] constexpr std::uint64_t count_over(std::uint64_t limit, std::uint64_t actual = 0) noexcept {
-    return bytes_over(limit, actual) | excess_is_count;
-}
-/// Returns the actual value in such a position.
-[[nodiscard]] constexpr std::uint64_t actual_in(std::uint64_t position) noexcept {
-    return position >> 32U & excess_actual_mask;
-}
 
 /// A number in another base: "0644", "1a2b".
 PEERKIT_DECL std::string in_base(std::uint64_t number, unsigned base);

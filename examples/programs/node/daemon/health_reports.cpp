@@ -11,6 +11,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <exception>
+#include <future>
+#include <mutex>
 #include <string_view>
 #include <utility>
 
@@ -32,8 +34,32 @@ peerkit::service_health reported_health(std::string_view name) {
 
 } // namespace
 
-health_reports::health_reports(std::string directory, reporter const& log)
-    : directory_{std::move(directory)}, log_{log} {
+/// Until the thread takes its text, a newer one can replace it.
+struct health_reports::pending_write {
+    std::mutex mutex;
+    std::optional<std::string> text;
+    std::promise<void> finished;
+    std::future<void> has_finished = finished.get_future();
+
+    bool replace(std::string const& newer) {
+        std::lock_guard const locked{mutex};
+        if (text) text = newer;
+        return text.has_value();
+    }
+    peerkit::result<void> write_to(std::string const& directory) {
+        std::unique_lock locked{mutex};
+        std::string const taken = std::exchange(text, std::nullopt).value_or("");
+        locked.unlock();
+        auto const saved = write_service_file(directory, reports_file, taken);
+        // Best effort: a stale "passing" must not come back.
+        if (!saved) static_cast<void>(write_service_file(directory, reports_file, ""));
+        finished.set_value();
+        return saved;
+    }
+};
+
+health_reports::health_reports(asio::any_io_executor const& executor, std::string directory, reporter const& log)
+    : directory_{std::move(directory)}, log_{log}, writer_{executor, nullptr} {
     try {
         load();
     } catch (std::exception const& why) {
@@ -63,8 +89,9 @@ void health_reports::record(std::string const& service, peerkit::service_health 
     report& latest = reports_[service];
     bool const is_renewal = latest.health == health;
     latest = {health, std::move(reason), unix_time(), latest.saved_time};
-    // Saving blocks the event loop, so frequent heartbeats share one write.
-    if (!is_renewal || has_failed_ || std::chrono::abs(latest.time - latest.saved_time) >= time_to_live / 10) save();
+    if (is_renewal && !has_failed_ && std::chrono::abs(latest.time - latest.saved_time) < time_to_live / 10) return;
+    // A change of health is on the disk before it is acknowledged, unless the disk is slow enough to stall the node.
+    if (auto const write = save(); write && !is_renewal) write->has_finished.wait_for(std::chrono::milliseconds{200});
 }
 
 std::optional<peerkit::net::ttl_report> health_reports::last(std::string const& service) const {
@@ -81,10 +108,11 @@ void health_reports::flush() {
     if (has_failed_ ||
         std::ranges::any_of(reports_, [](auto const& entry) { return entry.second.time != entry.second.saved_time; }))
         save();
+    writer_.join();
 }
 
-void health_reports::save() {
-    if (directory_.empty()) return;
+std::shared_ptr<health_reports::pending_write> health_reports::save() {
+    if (directory_.empty()) return nullptr;
     peerkit::json_writer out;
     out.open('{').field("format", reports_format).key("reports").open('{');
     for (auto& [service, latest] : reports_) {
@@ -93,12 +121,22 @@ void health_reports::save() {
         latest.saved_time = latest.time;
     }
     std::string const text = reports_.empty() ? "" : std::move(out.close('}').close('}')).text() + '\n';
-    auto const saved = write_service_file(directory_, reports_file, text);
+    if (last_write_ && last_write_->replace(text)) return last_write_;
+    if (int const failed = writer_.start(); failed != 0) {
+        on_saved(peerkit::fail(peerkit::net::net_error::no_thread, static_cast<std::uint64_t>(failed)));
+        return nullptr;
+    }
+    last_write_ = std::make_shared<pending_write>();
+    last_write_->text = text;
+    writer_.submit([write = last_write_, directory = directory_] { return write->write_to(directory); },
+                   [this](peerkit::result<void> const& saved) { on_saved(saved); });
+    return last_write_;
+}
+
+void health_reports::on_saved(peerkit::result<void> const& saved) {
     if (std::exchange(has_failed_, !saved) || saved) return;
     log_.log(log_level::warning, "health reports will not survive a restart: " + directory_ + "/" + reports_file +
                                      ": " + saved.error().message());
-    // Best effort: a stale "passing" must not come back.
-    static_cast<void>(write_service_file(directory_, reports_file, ""));
 }
 
 } // namespace node_program

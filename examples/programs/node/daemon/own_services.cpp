@@ -51,8 +51,8 @@ std::vector<label> own_services::sources::labels() const {
     return all;
 }
 
-own_services::own_services(run_settings const& settings, reporter const& log)
-    : log_{log}, file_{settings.state_directory}, reports_{settings.state_directory, log},
+own_services::own_services(asio::any_io_executor const& executor, run_settings const& settings, reporter const& log)
+    : log_{log}, file_{settings.state_directory}, reports_{executor, settings.state_directory, log},
       now_{settings.self, settings.checks, file_.load()},
       overruled_at_start_{now_.changes.yield_to(now_.configured, now_.checks)} {
     description all = at_start();

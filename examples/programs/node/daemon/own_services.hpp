@@ -26,7 +26,7 @@ namespace node_program {
 class own_services {
 public:
     /// Reads the changes that an earlier run has kept. @throws refusal
-    own_services(run_settings const& settings, reporter const& log);
+    own_services(asio::any_io_executor const& executor, run_settings const& settings, reporter const& log);
 
     /// Returns the description that the node begins with.
     [[nodiscard]] peerkit::description at_start() const;

@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <filesystem>
+#include <mutex>
 #include <string_view>
 #include <utility>
 
@@ -175,6 +176,8 @@ std::optional<std::string> read_service_file(std::string const& directory, char 
 }
 
 result<void> write_service_file(std::string const& directory, char const* name, std::string const& text) {
+    static std::mutex one_at_a_time; // health reports have a thread, and the lock file admits one writer
+    std::lock_guard const locked{one_at_a_time};
     auto const place = store::state_directory::open(directory, "services.lock");
     if (!place) return fail(place.error());
     if (!text.empty()) return place->replace(name, name, text);
@@ -203,7 +206,9 @@ void kept_services::save(service_changes const& all) {
     if (find_invalid_utf8(text)) refuse("the text must be valid UTF-8");
     result<void> const done = write_service_file(directory_, file_name, text);
     last_save_failed_ = !done;
-    if (!done) throw refusal{exit_failed, directory_ + "/" + file_name + ": " + done.error().message()};
+    if (!done)
+        throw refusal{exit_failed, directory_ + "/" + file_name + ": " + done.error().message() +
+                                       "; a service or maintenance with --keep=no needs no disk"};
     text_ = std::move(text);
 }
 

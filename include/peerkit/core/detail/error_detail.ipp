@@ -32,13 +32,6 @@ inline std::string meaning_of_errno(int code) {
     }
 }
 
-inline std::string describe_excess(std::uint64_t position) {
-    std::string const limit = std::to_string(position & excess_limit_mask);
-    std::string const unit = (position & excess_is_count) != 0 ? "" : " bytes";
-    if (actual_in(position) == 0) return ": more than the limit of " + limit + unit;
-    return ": " + std::to_string(actual_in(position)) + unit + "; the limit is " + limit;
-}
-
 PEERKIT_DECL std::string describe(error_detail what, std::uint64_t number) {
     using enum error_detail;
     if (what == index) return ", entry " + std::to_string(number + 1);
@@ -68,7 +61,6 @@ PEERKIT_DECL std::string describe(error_detail what, std::uint64_t number) {
     case exit_status: return ": exit status " + n;
     case resolver: return ": resolver code " + n;
     case sqlite: return ": SQLite code " + n;
-    case excess: return describe_excess(number);
     }
     return {};
 }

@@ -135,8 +135,7 @@ TEST_CASE("malformed chunks are refused") {
 TEST_CASE("a body above the limit is refused, at the limit accepted, however its length is said") {
     std::string const body(1000, 'x');
     CHECK(read("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n" + body).body == body);
-    CHECK(refused("HTTP/1.1 200 OK\r\nContent-Length: 1001\r\n\r\n", net_error::http_body_too_large,
-                  peerkit::detail::bytes_over(1000, 1001)));
+    CHECK(refused("HTTP/1.1 200 OK\r\nContent-Length: 1001\r\n\r\n", net_error::http_body_too_large, 1000));
     CHECK(read("HTTP/1.1 200 OK\r\n\r\n" + body).body == body);
     CHECK(refused("HTTP/1.1 200 OK\r\n\r\n" + body + "y", net_error::http_body_too_large, 1000));
     std::string const chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3e8\r\n" + body + "\r\n";
@@ -162,7 +161,7 @@ TEST_CASE("headers without end are refused at the limit") {
     }
     std::string headers = "HTTP/1.1 200 OK\r\n";
     for (int i = 0; i < 129; ++i) headers += "A: b\r\n";
-    CHECK(refused(headers, net_error::http_head_too_large, peerkit::detail::count_over(128)));
+    CHECK(refused(headers, net_error::http_head_too_large, 128));
 }
 
 TEST_CASE("a connection that ends early is an error") {
