@@ -108,6 +108,22 @@ class EventHandlers(NodeCase):
         node.process.send_signal(signal.SIGTERM)
         node.process.wait(timeout=PATIENCE)
 
+    def test_a_program_may_print_any_amount_and_its_background_job_may_print_later(self):
+        job = f"(sleep 1; echo progress; echo progress >&2; echo job >> {self.seen})"
+        program = self.script(f"head -c 40000000 /dev/zero && echo handler >> {self.seen}; {job} &")
+        node = self.start(0, "--on-event", f"message={program}")
+        self.command(node, "event", "deploy", "")
+        self.until(lambda: self.seen.read_text() == "handler\njob\n")
+
+    def test_a_background_job_does_not_keep_the_node_from_stopping(self):
+        program = self.script(f"(while [ -e {self.seen} ]; do sleep 0.2; done) & echo started >> {self.seen}")
+        node = self.start(0, "--on-event", f"message={program}", "--on-query", f"work={program}")
+        self.command(node, "event", "deploy", "")
+        self.command(node, "query", "work", "")
+        self.until(lambda: self.seen.read_text().count("started") == 2)
+        node.process.send_signal(signal.SIGTERM)
+        self.assertEqual(node.process.wait(timeout=PATIENCE), 0)
+
     def test_a_program_that_hangs_is_killed_and_the_next_event_comes(self):
         program = self.script(f"trap '' TERM; cat >> {self.seen}; while [ -e {self.seen} ]; do sleep 1; done")
         node = self.start(0, "--on-event", f"entry-changed={program}", "--event-timeout", "1")

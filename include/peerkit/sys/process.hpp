@@ -126,7 +126,7 @@ inline int program::start(process_id& made) {
                           environment.empty() ? detail::own_environment() : variables.data());
 }
 
-/// Kills a child and all that it has started.
+/// Kills a child and all that it has started, except for processes that have left its group.
 inline void kill_group(process_id child) noexcept { ::kill(-child, SIGKILL); }
 
 /// Removes a child that has ended, and sets `status` to its exit status, or to 128 + n after signal n. Returns 0 or

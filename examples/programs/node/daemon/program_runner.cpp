@@ -2,6 +2,7 @@
 // Starts a program, and says what became of it.
 #include "program_runner.hpp"
 
+#include <peerkit/core/limits.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 
@@ -30,7 +31,9 @@ asio::awaitable<std::optional<std::string>> program_runner::run(std::vector<std:
     command.argv = std::move(argv);
     command.timeout = timeout_;
     input.environment.insert(input.environment.end(), environment_.begin(), environment_.end());
-    auto ended = co_await net::run_command(executor_, stop_, std::move(command), std::move(input));
+    command.max_bytes = limits::payload + 1;
+    net::output_handling handling{.truncates = true, .discards_until = add_background_run()};
+    auto ended = co_await net::run_command(executor_, stop_, std::move(command), std::move(input), std::move(handling));
     if (ended && ended->status == 0) co_return std::move(ended->output);
     if (!ended && ended.error() == discovery::discovery_error::timed_out) {
         line += " timed out and was killed after " + std::to_string(timeout_.count()) + " s";
@@ -43,6 +46,24 @@ asio::awaitable<std::optional<std::string>> program_runner::run(std::vector<std:
     }
     log_.log(log_level::warning, line);
     co_return std::nullopt;
+}
+
+std::shared_ptr<net::stop_state> program_runner::add_background_run() {
+    std::erase_if(background_runs_, [](auto const& run) { return run.expired(); });
+    if (background_runs_.size() == max_background_runs) {
+        background_runs_.front().lock()->stop();
+        background_runs_.erase(background_runs_.begin());
+    }
+    auto run = std::make_shared<net::stop_state>();
+    background_runs_.push_back(run);
+    return run;
+}
+
+void program_runner::stop() {
+    stop_->stop();
+    for (auto const& weak : std::exchange(background_runs_, {})) {
+        if (auto const run = weak.lock()) run->stop();
+    }
 }
 
 void set_variable(net::child_input& input, std::string name, std::string_view value) {

@@ -3,6 +3,7 @@
 #include "query_programs.hpp"
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/limits.hpp>
 
 #include <asio/co_spawn.hpp>
 
@@ -36,6 +37,9 @@ asio::awaitable<void> query_programs::run(net::node_base& node, gossip::request_
                                           net::child_input input) {
     auto const said = co_await runner_->run(std::move(argv), std::move(input));
     --running_;
+    if (said && said->size() > limits::payload)
+        log_.log(log_level::warning,
+                 "--on-query: the response has more than the limit of " + std::to_string(limits::payload) + " bytes");
     if (!said || !node.respond(to, as_bytes(*said))) (void)node.report_failure(to);
     if (running_ == 0 && on_finished_ && !runner_->stopped()) std::exchange(on_finished_, nullptr)();
 }

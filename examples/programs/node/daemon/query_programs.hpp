@@ -30,7 +30,7 @@ public:
     static constexpr std::size_t most_running = 8;
 
     query_programs(asio::any_io_executor const& executor, event_settings const& settings, reporter const& log)
-        : programs_{settings.queries},
+        : log_{log}, programs_{settings.queries},
           runner_{std::make_shared<program_runner>(executor, settings.timeout, "--on-query", log)} {}
 
     /// Answers a request of another member, now or later. @param from its name
@@ -44,6 +44,7 @@ private:
     [[nodiscard]] asio::awaitable<void> run(peerkit::net::node_base& node, peerkit::gossip::request_id to,
                                             std::vector<std::string> argv, peerkit::net::child_input input);
 
+    reporter const& log_;
     std::vector<query_program> programs_;
     std::shared_ptr<program_runner> runner_;
     std::size_t running_ = 0;

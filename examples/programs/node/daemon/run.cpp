@@ -65,8 +65,8 @@ public:
         : settings_{settings}, given_{given}, in_use_{given},
           reporter_{settings.format, settings.level, settings.detail},
           handlers_{loop_.get_executor(), settings, reporter_},
-          queries_{loop_.get_executor(), settings.events, reporter_}, services_{std::in_place, settings, reporter_},
-          node_{make()} {}
+          queries_{loop_.get_executor(), settings.events, reporter_},
+          services_{std::in_place, loop_.get_executor(), settings, reporter_}, node_{make()} {}
     program(program const&) = delete;
     program& operator=(program const&) = delete;
     ~program() { services_.reset(); } // its checks use the node
@@ -378,6 +378,7 @@ private:
         handlers_.finish([this] {
             asio::error_code failure;
             signals_.cancel(failure);
+            handlers_.stop();
         });
     }
 

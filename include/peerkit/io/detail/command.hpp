@@ -37,6 +37,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
+/// What `run_command` does with output that its caller does not need.
+struct output_handling {
+    bool truncates = false; ///< output beyond `max_bytes` is discarded, instead of ending the program
+    /// If set, what the program's background jobs print after its end is discarded until this is stopped. Otherwise
+    /// the pipes are closed, and SIGPIPE ends a job that prints.
+    std::shared_ptr<stop_state> discards_until{};
+};
+
 namespace detail {
 
 /// One pipe of a command, read while it runs.
@@ -64,6 +72,15 @@ public:
             self->take({self->block_.data(), got});
         }
         if (self->overflowed_) child.kill();
+    }
+    /// Reads and drops everything up to the end of the pipe, or until `stop` is stopped.
+    [[nodiscard]] static asio::awaitable<void> discard(std::shared_ptr<pipe_reader> self,
+                                                       std::shared_ptr<stop_state> stop) {
+        if (stop->stopped()) co_return;
+        stop_state::hook const on_stop{stop, [&self] { self->cancel(); }};
+        for (asio::error_code ec; !ec && !stop->stopped();)
+            co_await self->pipe_.async_read_some(asio::buffer(self->block_),
+                                                 asio::redirect_error(asio::use_awaitable, ec));
     }
     [[nodiscard]] basic_gate<Executor>& ended() noexcept { return ended_; }
     void cancel() {
@@ -150,7 +167,7 @@ inline void set_variables(child_input& input, std::vector<std::string> const& va
 /// On Windows the program has to be an `.exe` or `.com` file. Run a batch file as `cmd /c file`, and mind that `cmd`
 /// interprets its arguments.
 ///
-/// The program and all that it has started are killed after `request.timeout`, when it prints more than
+/// The program and its process group are killed after `request.timeout`, when it prints more than
 /// `request.max_bytes`, and when `stop` is stopped. Run the coroutine on `executor`.
 /// @param input the text for its standard input, and its environment
 /// @par Example
@@ -166,7 +183,8 @@ template <std::convertible_to<asio::any_io_executor> Executor>
 [[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(Executor executor,
                                                                            std::shared_ptr<stop_state> stop,
                                                                            discovery::run_command request,
-                                                                           child_input input) {
+                                                                           child_input input,
+                                                                           output_handling handling) {
     using discovery::discovery_error;
     constexpr std::size_t diagnostics_kept = std::size_t{4} << 10U;
 
@@ -177,7 +195,7 @@ template <std::convertible_to<asio::any_io_executor> Executor>
 
     // Shared, because the reading coroutines may be destroyed later than this one when the executor's context goes.
     using reader_type = detail::pipe_reader<Executor>;
-    auto const output = std::make_shared<reader_type>(executor, request.max_bytes, true);
+    auto const output = std::make_shared<reader_type>(executor, request.max_bytes, !handling.truncates);
     auto const diagnostics = std::make_shared<reader_type>(executor, diagnostics_kept, false);
     if (asio::error_code const ec = output->assign(child->take_output())) {
         co_return fail(discovery_error::unavailable, system_code(ec), "pipe");
@@ -202,6 +220,9 @@ template <std::convertible_to<asio::any_io_executor> Executor>
         reader->cancel();
         co_await reader->ended().wait();
         reader->drain();
+        if (handling.discards_until)
+            detail::spawn_task(executor, reader_type::discard(reader, handling.discards_until),
+                               detail::rethrow_in_run{});
     }
 
     if (timed_out) {
@@ -209,9 +230,17 @@ template <std::convertible_to<asio::any_io_executor> Executor>
     }
     if (stopped) co_return fail(discovery_error::unavailable, ECANCELED, "command");
     if (output->overflowed())
-        co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(request.max_bytes), "standard output");
+        co_return fail(discovery_error::too_large, bytes_over(request.max_bytes), "standard output");
     if (!status) co_return fail(status.error());
     co_return discovery::command_exit{*status, output->take_text(), diagnostics->take_text()};
+}
+/// The same with the default `output_handling`.
+template <std::convertible_to<asio::any_io_executor> Executor>
+[[nodiscard]] asio::awaitable<result<discovery::command_exit>> run_command(Executor executor,
+                                                                           std::shared_ptr<stop_state> stop,
+                                                                           discovery::run_command request,
+                                                                           child_input input) {
+    return run_command(std::move(executor), std::move(stop), std::move(request), std::move(input), output_handling{});
 }
 /// The same without text for the standard input, and with the environment of this process.
 // Not a default argument: g++ 12 would destroy it twice in a `co_await` expression (see io/detail/braced.hpp).

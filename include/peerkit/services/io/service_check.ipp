@@ -43,6 +43,9 @@ struct checked_server {
     return checked_server{*where};
 }
 
+/// Only the status counts, but a server that hangs within this much of the body fails its check.
+inline constexpr std::size_t max_check_body = std::size_t{64} << 10U;
+
 /// The GET request for a URL that begins with `scheme`.
 [[nodiscard]] inline result<discovery::http_request> request_for(std::string_view url, std::string_view scheme) {
     if (!url.starts_with(scheme)) return fail(net_error::bad_check_url, 0, "http url");
@@ -69,14 +72,13 @@ struct checked_server {
                                                                         std::shared_ptr<stop_state> stop,
                                                                         checked_server server, any_resolver& names,
                                                                         std::chrono::steady_clock::time_point until) {
-    constexpr std::size_t most_read = std::size_t{64} << 10U; // the status counts, not the body
     auto const socket = std::make_shared<asio::ip::tcp::socket>(executor);
     auto const connected = co_await connect_to(*socket, stop, names, server.where, until);
     if (!connected) co_return fail(connected.error());
     if (server.request.empty()) co_return 0U;
     if (stop->stopped()) co_return fail(net_error::cancelled);
     stop_state::hook const ends{stop, [socket] { detail::close_quietly(*socket); }};
-    http_parser parser = http_parser::of_answer(most_read);
+    http_parser parser = http_parser::of_answer(max_check_body);
     http_exchange const ended = co_await exchange_http(socket, std::move(server.request), parser);
     if (ended.broken) co_return fail(net_error::connection_failed, system_code(ended.broken), "receive");
     if (!ended.read && ended.read.error() != error{net_error::http_body_too_large}) co_return fail(ended.read.error());
@@ -139,7 +141,12 @@ struct checked_server {
     discovery::run_command command;
     command.argv = std::move(what.argv);
     command.timeout = timeout;
-    auto const ended = co_await run_command(executor, std::move(stop), std::move(command));
+    command.max_bytes = 4096;
+    output_handling handling;
+    handling.truncates = true;
+    child_input no_input;
+    auto const ended =
+        co_await run_command(executor, std::move(stop), std::move(command), std::move(no_input), std::move(handling));
     if (!ended) co_return critical(ended.error());
     check_result found;
     found.text = first_line(ended->output.empty() ? ended->diagnostics : ended->output);
@@ -213,8 +220,8 @@ PEERKIT_DECL asio::awaitable<check_result> detail::run_https_check(std::shared_p
     asked->cert_file = std::move(what.cert_file);
     asked->key_file = std::move(what.key_file);
     asked->server_name = std::move(what.server_name);
-    asked->max_bytes = 0; // the status counts, not the body
-    asked->enough_lines = 1;
+    asked->max_bytes = max_check_body;
+    asked->enough_lines = SIZE_MAX;
     auto const reply = co_await client.request(std::move(stop), std::move(*asked));
     co_return reply ? detail::by_status(reply->status) : detail::critical(reply.error());
 }
