@@ -237,7 +237,10 @@ private:
             bool const has_node = node && *node;
             auto snapshot =
                 has_node ? (*node)->current_snapshot(gossip::snapshot_scope::dns) : gossip::member_snapshot{};
-            bool const complete = has_node && (clock::now() - began > std::chrono::seconds{10} || snapshot.size() > 1);
+            // A node that has never reached its cluster does not know which names exist.
+            bool const complete =
+                has_node && (snapshot.size() > 1 ||
+                             (clock::now() - began > std::chrono::seconds{10} && !(*node)->expects_cluster()));
             zone.set_members(std::move(snapshot), complete);
             return zone.answer(question, transport, out, client);
         }

@@ -32,8 +32,11 @@ crypto::ed25519_identity load_identity(std::string const& file, std::string cons
     auto identity = file.empty() ? crypto::ed25519_identity::generate() : crypto::load_or_create_identity(file);
     if (identity) return std::move(*identity);
     bool const io = identity.error() == crypto::crypto_error::key_file_io; // its position is an errno
-    throw refusal{io ? code_of(static_cast<int>(identity.error().position())) : exit_bad_usage,
-                  where + ": " + crypto::explain_key_file(file, identity.error())};
+    bool const is_damaged = identity.error() == crypto::crypto_error::key_file_malformed;
+    throw refusal{
+        io ? code_of(static_cast<int>(identity.error().position())) : exit_bad_usage,
+        where + ": " + crypto::explain_key_file(file, identity.error()) +
+            (is_damaged ? "; restore the identity from a copy, or move this file away to get a new one" : "")};
 }
 
 bool is_kept(std::string const& file) {

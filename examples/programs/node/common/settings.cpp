@@ -107,8 +107,9 @@ void add_discovery(reader& all, run_settings& s) {
         .variable = "PEERKIT_HOSTNAME_PREFIX";
     all.domain("--dns-domain", source(s, "--dns-domain", "domain", {"dns_pattern"}),
                "Domain that follows the number in dns_pattern mode");
-    all.list("--dns-server", s.discovery.name_servers, list_of::words, "HOST[:PORT],...",
-             "DNS servers to use instead of the system resolver")
+    all.list(
+           "--dns-server", s.discovery.name_servers, list_of::words, "HOST[:PORT],...",
+           "DNS servers to use instead of the system resolver; names must be complete, since no search domain is added")
         .reloads = false;
     all.text("--tag", source(s, "--tag", "tag", {"tailscale"}), "TAG",
              "Tailscale mode: only machines with this tag, or with any of several")

@@ -79,6 +79,9 @@ std::string with_flags(std::string advice) {
 } // namespace
 
 std::string advice_on(peerkit::node::trouble const& what, run_settings const& settings) {
+    if (!settings.bind.is_unspecified() && what.why.system_code() == std::errc::address_not_available)
+        return what.message() + "; this machine no longer has the --bind address " + settings.bind.to_string() +
+               ", so restore it, or restart the node with another";
     return what.message() + what_to_do(what.why, what.where.port) + peer_port_hint(what.why, what.where.port, settings);
 }
 

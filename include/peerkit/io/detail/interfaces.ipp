@@ -46,10 +46,12 @@ PEERKIT_DECL std::vector<typed_address> choose_addresses(std::vector<interface_a
             if (family != ip_family::none && a.family() != family) continue;
             if (std::find(seen.begin(), seen.end(), a) != seen.end()) continue;
             seen.push_back(a);
-            std::size_t const place = one.outgoing                           ? 0
-                                      : c == address_class::container_bridge ? 3
-                                      : c == address_class::overlay          ? 1
-                                                                             : 2;
+            // An address on the loopback interface is often shared by several machines, behind a load balancer.
+            bool const is_on_loopback = one.nic == "lo" || one.nic == "lo0";
+            std::size_t const place = one.outgoing                                             ? 0
+                                      : c == address_class::container_bridge || is_on_loopback ? 3
+                                      : c == address_class::overlay                            ? 1
+                                                                                               : 2;
             address_kind const kind = c == address_class::container_bridge ? address_kind::local : kind_of(a);
             by_rank[place * 2 + (a.family() == ip_family::v4 ? 0 : 1)].push_back({a, 0, kind});
         }

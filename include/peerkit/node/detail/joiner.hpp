@@ -150,6 +150,8 @@ private:
 
     PEERKIT_DECL void on_event(context const& node, gossip::event const& event);
     PEERKIT_DECL void on_join_failed(context const& node, ip_endpoint const& where, error why);
+    /// Once a candidate is a member, it is no problem that some of its addresses failed, such as one in IPv6.
+    PEERKIT_DECL void forget_failures_of(known_candidate const* member);
     /// Keeps a new or updated member as a candidate, so that it can be found again after the engine has forgotten it.
     PEERKIT_DECL void keep_member(context const& node, gossip::event const& event);
     /// Erases the failed joins of addresses that are no longer candidates. No later dial would clear them.

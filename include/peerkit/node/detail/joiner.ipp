@@ -333,7 +333,7 @@ PEERKIT_DECL void joiner::on_event(context const& node, gossip::event const& eve
         dial_schedule_.hurry(node.now);
         break;
     case gossip::event_kind::joined:
-        (void)candidates_.answered(event.where, event.by, node.now);
+        forget_failures_of(candidates_.answered(event.where, event.by, node.now));
         failures_.erase(event.where);
         if (joins_in_flight_ != 0) --joins_in_flight_;
         break;
@@ -356,6 +356,11 @@ PEERKIT_DECL void joiner::on_event(context const& node, gossip::event const& eve
         break;
     default: break;
     }
+}
+
+PEERKIT_DECL void joiner::forget_failures_of(known_candidate const* member) {
+    if (member == nullptr) return;
+    for (auto const& place : member->places) failures_.erase(place.where);
 }
 
 PEERKIT_DECL bool joiner::is_closed_by_peer(error const& why) noexcept {
@@ -384,6 +389,7 @@ PEERKIT_DECL void joiner::keep_member(context const& node, gossip::event const& 
         event.why == gossip::cause::contacted ? discovery::provenance::inbound : discovery::provenance::gossip;
     auto const learnt = candidates_.learn(event.subject, addresses.span(), from, gate_, node.now);
     if (learnt.entry == nullptr) return;
+    if (is_new_member) forget_failures_of(learnt.entry);
     if (learnt.entry->sought()) learnt.entry->services = fallback_order::services_of(member->record());
     if (!learnt.is_new) return;
     if (schedule_.find_names) (void)reverse_lookups_.add(learnt.entry->places.front().where.address, node.now);
