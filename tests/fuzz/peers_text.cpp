@@ -65,7 +65,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     if (!list) {
         require(size > options.max_entries || text.find('\0') != std::string_view::npos);
         require(!(list.error() == discovery::discovery_error::too_large) ||
-                peerkit::detail::actual_in(list.error().position()) > options.max_entries);
+                list.error().position() > options.max_entries);
         require(!discovery::explain_peers(list.error(), options).empty());
         return 0;
     }

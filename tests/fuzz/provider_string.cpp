@@ -38,7 +38,7 @@ std::size_t check_tree(provider_text const& strategy, std::string_view text, std
 /// An error names something, and its position is an offset in the text.
 void check_error(peerkit::error const& why, std::string_view text) {
     require(!why.field().empty());
-    if (why.detail() == peerkit::error_detail::excess) return; // it has no offset
+    if (why.excess()) return; // it has no offset
     require(why.position() <= text.size());
     require(!discovery::point_at(text, why.message(), why.position()).empty());
     static discovery::provider_table const providers = discovery::standard_providers();

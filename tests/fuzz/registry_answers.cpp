@@ -73,7 +73,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     static registry::answer said;
     std::string_view const text{reinterpret_cast<char const*>(data), size};
     if (auto const done = reader.read(text, said); !done) {
-        require(done.error().detail() == peerkit::error_detail::excess || done.error().position() <= size);
+        require(done.error().excess() || done.error().position() <= size);
         require(said.nodes.empty() && said.removed.empty());
         return 0;
     }

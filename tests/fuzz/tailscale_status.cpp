@@ -70,7 +70,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     std::string_view const document{reinterpret_cast<char const*>(data) + 1, size - 1};
 
     if (auto const done = parser.parse(document, filter, status); !done) {
-        require(done.error().detail() == peerkit::error_detail::excess || done.error().position() <= document.size());
+        require(done.error().excess() || done.error().position() <= document.size());
         require(status.candidates.empty() && status.peers == 0 && !status.self && !done.error().message().empty());
         return 0;
     }

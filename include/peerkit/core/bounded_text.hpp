@@ -33,7 +33,7 @@ public:
     /// @par Errors
     /// `too_long` with the length of the text.
     [[nodiscard]] static constexpr result<bounded_text> from(std::string_view text) noexcept {
-        if (text.size() > Max) return fail_over_limit(core_error::too_long, text.size(), Max, "text");
+        if (text.size() > Max) return fail(core_error::too_long, bytes_over(Max, text.size()), "text");
         return cut(text);
     }
     /// Copies the first `Max` characters of a text, or all of them if there are fewer.

@@ -45,7 +45,7 @@ inline constexpr std::array<bool, 256> text_characters = [] {
 /// `empty`; `too_long` with the length; `bad_character` with its offset.
 [[nodiscard]] constexpr result<void> check_name(std::string_view text, std::size_t limit, char const* field) noexcept {
     if (text.empty()) return fail(core_error::empty, 0, field);
-    if (text.size() > limit) return fail_over_limit(core_error::too_long, text.size(), limit, field);
+    if (text.size() > limit) return fail(core_error::too_long, bytes_over(limit, text.size()), field);
     for (std::size_t i = 0; i < text.size(); ++i) {
         if (!detail::name_characters[static_cast<unsigned char>(text[i])])
             return fail(core_error::bad_character, i, field);
@@ -57,7 +57,7 @@ inline constexpr std::array<bool, 256> text_characters = [] {
 /// @par Errors
 /// `too_long` with the length; `bad_character` with its offset.
 [[nodiscard]] constexpr result<void> check_text(std::string_view text, std::size_t limit, char const* field) noexcept {
-    if (text.size() > limit) return fail_over_limit(core_error::too_long, text.size(), limit, field);
+    if (text.size() > limit) return fail(core_error::too_long, bytes_over(limit, text.size()), field);
     for (std::size_t i = 0; i < text.size(); ++i) {
         if (!detail::text_characters[static_cast<unsigned char>(text[i])])
             return fail(core_error::bad_character, i, field);

@@ -175,7 +175,7 @@ private:
         std::string_view const name = host.ends_with('.') ? host.substr(0, host.size() - 1) : host;
         if (name.empty()) return fail(core_error::bad_host_name, 0, "host name");
         if (name.size() > limits::host_name)
-            return fail_over_limit(core_error::too_long, name.size(), limits::host_name, "host name");
+            return fail(core_error::too_long, count_over(limits::host_name, name.size()), "host name");
         std::size_t label = 0;
         bool digits_only = true, no_letter = true; // in the last label
         bool hyphens_only = true;
@@ -192,7 +192,7 @@ private:
             if (++label > 63) {
                 std::size_t end = i + 1;
                 while (end < name.size() && name[end] != '.') ++end;
-                return fail_over_limit(core_error::too_long, end - i + 63, 63, "part of a host name");
+                return fail(core_error::too_long, count_over(63, end - i + 63), "part of a host name");
             }
             digits_only = digits_only && digit;
             no_letter = no_letter && (digit || c == '-');

@@ -58,9 +58,21 @@ template <typename E>
 
 /// The two numbers of an error about a limit.
 struct limit_excess {
-    std::uint64_t actual = 0; ///< 0 if it is not known, for example because reading stopped at the limit
     std::uint64_t limit = 0;
+    std::uint64_t actual = 0; ///< 0 if it is not known, for example because reading stopped at the limit
+    bool is_size = false;     ///< both are in bytes
+
+    /// Compares all fields.
+    [[nodiscard]] friend constexpr bool operator==(limit_excess const&, limit_excess const&) noexcept = default;
 };
+/// Returns the numbers for an error about a size in bytes.
+[[nodiscard]] constexpr limit_excess bytes_over(std::uint64_t limit, std::uint64_t actual = 0) noexcept {
+    return {limit, actual, true};
+}
+/// Returns the numbers for an error about a count.
+[[nodiscard]] constexpr limit_excess count_over(std::uint64_t limit, std::uint64_t actual = 0) noexcept {
+    return {limit, actual, false};
+}
 
 /// What went wrong, and where. Trivially copyable, four words.
 ///
@@ -83,15 +95,13 @@ public:
     constexpr error(E value, std::uint64_t position = 0, char const* field = "") noexcept
         : domain_{&domain_of<E>::get()}, field_{field}, position_{position}, value_{static_cast<std::uint16_t>(value)} {
     }
-    /// Creates an error about a limit, whose message has both numbers. `position()` is the limit if `detail()` says so,
-    /// and otherwise the actual value.
+    /// Creates an error about a limit, whose message has both numbers. `position()` is the actual value, unless that is
+    /// not known or `detail()` says that it is the limit.
     template <ErrorEnum E>
-    [[nodiscard]] static constexpr error over_limit(E value, std::uint64_t actual, std::uint64_t limit,
-                                                    char const* field = "") noexcept {
-        error created{value, actual, field};
-        created.set_extra(limit < extra_end ? limit : extra_end - 1);
-        created.flags_ = has_limit;
-        return created;
+    constexpr error(E value, limit_excess const& numbers, char const* field = "") noexcept
+        : error{value, numbers.actual, field} {
+        set_extra(numbers.limit < extra_end ? numbers.limit : extra_end - 1);
+        flags_ = numbers.is_size ? has_limit | in_bytes : has_limit;
     }
 
     /// Returns the name of the domain, such as "core".
@@ -101,14 +111,14 @@ public:
     /// Returns a number with details, such as an offset or an errno. `detail` returns its meaning.
     [[nodiscard]] std::uint64_t position() const noexcept {
         if (auto const numbers = excess(); numbers && !has(embedded))
-            return detail() == error_detail::limit ? numbers->limit : numbers->actual;
+            return numbers->actual == 0 || detail() == error_detail::limit ? numbers->limit : numbers->actual;
         return has(scoped) ? extra() : position_;
     }
     /// Returns the actual value and the limit, if the error is about a size or count that exceeds one.
     [[nodiscard]] constexpr std::optional<limit_excess> excess() const noexcept {
         if (!has(has_limit)) return std::nullopt;
-        if (!has(scoped | embedded)) return limit_excess{position_, extra()};
-        return limit_excess{extra() / packed_limit_end, extra() % packed_limit_end};
+        if (!has(scoped | embedded)) return limit_excess{extra(), position_, has(in_bytes)};
+        return limit_excess{extra() % packed_limit_end, extra() / packed_limit_end, has(in_bytes)};
     }
     /// Returns the name of the refused part of the input; empty if there is none. Has static lifetime.
     [[nodiscard]] std::string_view field() const noexcept { return field_; }
@@ -124,13 +134,12 @@ public:
 
     /// Returns the numbers as they follow the sentence in a message, such as ": 70; the limit is 63".
     [[nodiscard]] std::string numbers() const {
-        using peerkit::detail::describe;
         auto const both = excess();
-        if (!both) return describe(detail(), position());
-        bool const is_size = domain_->detail != nullptr && domain_->detail(value_) == error_detail::bytes;
-        return (has(embedded) ? describe(error_detail::offset, position_) : "") +
-               describe(is_size ? error_detail::bytes : error_detail::count, both->actual) + "; the limit is " +
-               std::to_string(both->limit);
+        if (!both) return peerkit::detail::describe(detail(), position());
+        std::string const offset = has(embedded) ? peerkit::detail::describe(error_detail::offset, position_) : "";
+        std::string const limit = std::to_string(both->limit), unit = both->is_size ? " bytes" : "";
+        if (both->actual == 0) return offset + ": more than the limit of " + limit + unit;
+        return offset + ": " + std::to_string(both->actual) + unit + "; the limit is " + limit;
     }
 
     /// Returns a text for logs with domain, sentence, position and field, such as "net: the connection was not made:
@@ -160,7 +169,7 @@ public:
     /// in a part of their input. The copy has no scope.
     [[nodiscard]] constexpr error at(std::uint64_t position, char const* field) const noexcept {
         error copy{*this};
-        copy.flags_ = copy.pack_excess() ? embedded | has_limit : embedded;
+        copy.flags_ = copy.pack_excess() ? static_cast<std::uint8_t>((flags_ | embedded) & ~scoped) : embedded;
         copy.position_ = position;
         copy.field_ = field;
         return copy;
@@ -204,6 +213,7 @@ private:
     static constexpr std::uint8_t embedded = 1;  ///< the position is an offset, whatever the domain says
     static constexpr std::uint8_t scoped = 2;    ///< `scope_` and `extra()` replace `position_`
     static constexpr std::uint8_t has_limit = 4; ///< `extra()` has the limit or, with another flag, both numbers
+    static constexpr std::uint8_t in_bytes = 8;
     static constexpr std::uint64_t extra_end = std::uint64_t{1} << 40U;
     static constexpr std::uint64_t packed_limit_end = std::uint64_t{1} << 17U;
 
@@ -257,11 +267,11 @@ template <ErrorEnum E>
                                                    char const* field = "") noexcept {
     return tl::unexpected<error>{error{value, position, field}};
 }
-/// Returns an `error::over_limit`, which converts to every `result`.
+/// Returns an error about a limit, which converts to every `result`.
 template <ErrorEnum E>
-[[nodiscard]] constexpr tl::unexpected<error> fail_over_limit(E value, std::uint64_t actual, std::uint64_t limit,
-                                                              char const* field = "") noexcept {
-    return tl::unexpected<error>{error::over_limit(value, actual, limit, field)};
+[[nodiscard]] constexpr tl::unexpected<error> fail(E value, limit_excess const& numbers,
+                                                   char const* field = "") noexcept {
+    return tl::unexpected<error>{error{value, numbers, field}};
 }
 /// Returns an existing error, which converts to every `result`.
 [[nodiscard]] constexpr tl::unexpected<error> fail(error what) noexcept { return tl::unexpected<error>{what}; }

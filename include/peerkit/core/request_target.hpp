@@ -105,7 +105,7 @@ private:
     [[nodiscard]] static result<request_target> decode(std::string_view target, bool is_binary) {
         request_target made;
         if (std::size_t const limit = is_binary ? 2 * max_size : max_size; target.size() > limit)
-            return fail_over_limit(core_error::too_long, target.size(), limit, "URL");
+            return fail(core_error::too_long, bytes_over(limit, target.size()), "URL");
         if (!target.starts_with('/')) return fail(core_error::bad_character, 0, "path");
         std::size_t const question = target.find('?');
         // A base address that ends with a slash gives "//health".
@@ -119,7 +119,7 @@ private:
             std::string_view const part = target.substr(at, end - at);
             if (!part.empty()) {
                 if (made.parameters_.size() == max_parameters)
-                    return fail_over_limit(core_error::too_long, max_parameters + 1, max_parameters, "parameters");
+                    return fail(core_error::too_long, count_over(max_parameters, max_parameters + 1), "parameters");
                 std::size_t const equals = std::min(part.find('='), part.size());
                 auto name = detail::unescape(part.substr(0, equals), ' ', at);
                 if (!name) return fail(name.error());

@@ -34,8 +34,8 @@ enum class discovery_error : std::uint16_t {
     not_an_object,  ///< The JSON value is not an object.
     wrong_type,     ///< A field has the wrong JSON type; field: its name.
     trailing_bytes, ///< Text follows the JSON document; position: its offset.
-    too_large,      ///< The document or list is larger than the limit; position: `error_detail::excess`.
-    too_deep,       ///< The document is nested too deeply; position: `error_detail::excess`.
+    too_large,      ///< The document or list is larger than the limit; see `error::excess`.
+    too_deep,       ///< The document is nested too deeply; position: the limit.
 
     // The content of a valid document.
     not_running, ///< The daemon is not connected: stopped, logged out or starting.
@@ -72,7 +72,7 @@ enum class discovery_error : std::uint16_t {
     not_shared_by_mdns,   ///< A filter needs a name or label that multicast DNS does not publish.
     no_yaml_reader,       ///< A peer list is in YAML or JSON, but the option `yaml` is not set.
 
-    too_many, ///< Too many requests or services at once; position: `error_detail::excess`; field: which.
+    too_many, ///< Too many requests or services at once; position: the limit; field: which.
 };
 
 } // namespace discovery
@@ -100,8 +100,8 @@ struct domain_of<discovery::discovery_error> {
         {not_an_object, "the JSON value is not an object"},
         {wrong_type, "a field of the JSON document has the wrong type"},
         {trailing_bytes, "text follows the JSON document"},
-        {too_large, "the input is too large", excess},
-        {too_deep, "the input is nested too deeply", excess},
+        {too_large, "the input is too large", count},
+        {too_deep, "the input is nested too deeply", limit},
         {not_running, "the daemon is not connected", internal},
         {left_out, "some of the listed peers cannot be contacted", count},
         {bad_entry, "an entry of the list is not an endpoint", index},
@@ -133,7 +133,7 @@ struct domain_of<discovery::discovery_error> {
                              "see upgrade step \"Multicast DNS\""},
         {no_yaml_reader, "YAML and JSON peer lists need libyaml: build with peerkit::yaml, and set the option yaml to "
                          "discovery::libyaml; see upgrade step \"Peer list formats\""},
-        {too_many, "too many at once", excess},
+        {too_many, "too many at once", limit},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("discovery");
     static constexpr error_domain const& get() noexcept { return domain; }
@@ -143,8 +143,6 @@ namespace discovery::detail {
 
 /// Returns the error of a strategy's `create`; see `error::within` for `scope`.
 [[nodiscard]] constexpr tl::unexpected<error> refuse(char const* scope, error const& why) noexcept {
-    // A scoped error has no room for both a size and its limit.
-    if (why == discovery_error::too_large) return fail(discovery_error::too_large, why.position(), scope);
     return fail(why.within(scope));
 }
 /// Returns `bad_option` from a strategy's `create`.

@@ -36,7 +36,7 @@ enum class net_error : std::uint16_t {
     connection_closed, ///< The other side closed the connection within a frame.
     connection_failed, ///< The connection broke; position is the system's error code.
     connection_idle,   ///< No byte moved for too long; position is the time allowed in milliseconds.
-    write_queue_full,  ///< More is waiting to be written than the queue may hold; see `error_detail::excess`.
+    write_queue_full,  ///< More is waiting to be written than the queue may hold; position is the limit.
 
     // HTTP messages; position is the offset in the message.
     http_bad_status,       ///< The first line is not an HTTP/1.x status line.
@@ -45,7 +45,7 @@ enum class net_error : std::uint16_t {
     http_bad_chunk,        ///< A chunk of the body is malformed.
     http_unknown_encoding, ///< The body has a transfer encoding other than chunked.
     http_head_too_large,   ///< The status line, headers, chunk lines or trailers are larger than the limit.
-    http_body_too_large,   ///< The body is larger than the limit; see `error_detail::excess`.
+    http_body_too_large,   ///< The body is larger than the limit; position is the limit.
     http_truncated,        ///< The response ends before its body is complete.
     http_bad_request,      ///< The first line is not an HTTP/1.x request line.
 
@@ -98,14 +98,14 @@ struct domain_of<net::net_error> {
         {connection_closed, "the other side closed the connection in the middle of a frame"},
         {connection_failed, "the connection broke", system_code},
         {connection_idle, "nothing was sent or received for too long", milliseconds},
-        {write_queue_full, "the connection's write queue is full", excess},
+        {write_queue_full, "the connection's write queue is full", limit},
         {http_bad_status, "the first line is not an HTTP/1.x status line"},
         {http_bad_header, "a header line is malformed"},
         {http_bad_length, "the body length is malformed or contradictory"},
         {http_bad_chunk, "a chunk of the body is malformed"},
         {http_unknown_encoding, "the body has a transfer encoding other than chunked"},
-        {http_head_too_large, "the HTTP start line or headers are too large", excess},
-        {http_body_too_large, "the body is too large", excess},
+        {http_head_too_large, "the HTTP start line or headers are too large", limit},
+        {http_body_too_large, "the body is too large", limit},
         {http_truncated, "the response ends before its body is complete"},
         {http_bad_request, "the first line is not an HTTP request line"},
         {cancelled, "the operation was cancelled"},

@@ -215,7 +215,7 @@ struct handler_reply {
 
     void operator()(byte_view answer) const {
         if (answer.size() <= limits::payload) return on.answer(what.request, answer);
-        (*this)(error::over_limit(gossip::gossip_error::message_too_large, answer.size(), limits::payload, "answer"));
+        (*this)(error{gossip::gossip_error::message_too_large, bytes_over(limits::payload, answer.size()), "answer"});
     }
     void operator()(error const& why) const { on.handler_failed(what, why.message()); }
 };

@@ -98,7 +98,7 @@ public:
     /// `gossip_error::entry_too_large` above `most_value` bytes; those of `node_base::put`
     [[nodiscard]] result<void> set(std::string_view key, payload_view value) {
         if (value.size() > most_value)
-            return fail_over_limit(gossip::gossip_error::entry_too_large, value.size(), most_value, "value");
+            return fail(gossip::gossip_error::entry_too_large, bytes_over(most_value, value.size()), "value");
         return replica_->values.set(key, as_text(value));
     }
     /// Erases a key. The node must have started. Erasing an unknown key also overrides an older value that arrives

@@ -197,7 +197,7 @@ TEST_CASE("a scope keeps the meaning of the position, and a new position drops t
 }
 
 TEST_CASE("an error about a limit gives the actual value and the limit") {
-    constexpr error alone = error::over_limit(core_error::too_long, 70, 63, "name");
+    constexpr error alone = error{core_error::too_long, peerkit::count_over(63, 70), "name"};
     CHECK(alone.position() == 70);
     CHECK(alone.message() == "core: the text or list is too long: 70; the limit is 63 (name)");
     CHECK(alone.within("static").position() == 70);
@@ -206,7 +206,9 @@ TEST_CASE("an error about a limit gives the actual value and the limit") {
     CHECK(alone.within("static").at(9, "peer").message() ==
           "core: the text or list is too long, at offset 9: 70; the limit is 63 (peer)");
     CHECK(alone.at(9, "peer").within("static").position() == 9);
-    CHECK(error::over_limit(core_error::too_long, 0, 63).numbers() == "; the limit is 63");
+    CHECK(error{core_error::too_long, peerkit::count_over(63, 0)}.numbers() == ": more than the limit of 63");
+    CHECK(error{core_error::too_long, peerkit::bytes_over(63, 70)}.within("static").numbers() ==
+          ": 70 bytes; the limit is 63");
     CHECK(!error{core_error::too_long, 70}.excess());
 }
 
@@ -214,11 +216,11 @@ TEST_CASE("an error never shows a wrong limit, however large its numbers are") {
     for (unsigned actual_bits = 1; actual_bits < 32; ++actual_bits) {
         for (unsigned limit_bits = 0; limit_bits < 40; ++limit_bits) {
             std::uint64_t const actual = std::uint64_t{1} << actual_bits, limit = std::uint64_t{1} << limit_bits;
-            error const alone = error::over_limit(core_error::too_long, actual, limit);
+            error const alone = error{core_error::too_long, peerkit::count_over(limit, actual)};
             REQUIRE(alone.excess());
             CHECK(alone.within("scope").position() == actual);
             for (error const& copy : {alone, alone.within("scope"), alone.at(3, "part")}) {
-                auto const both = copy.excess().value_or(peerkit::limit_excess{actual, limit});
+                auto const both = copy.excess().value_or(peerkit::count_over(limit, actual));
                 CHECK((both.actual == actual && both.limit == limit));
             }
         }

@@ -563,7 +563,7 @@ TEST_CASE("options that cannot be meant are refused by name") {
     CHECK(refused({.pattern = good, .bound = 0s}) == refusal{discovery_error::bad_option, "bound"});
     CHECK(refused({.pattern = good, .max_addresses = 0}) == refusal{discovery_error::bad_option, "max_addresses"});
     CHECK(refused({.pattern = good, .numbers = {.first = 1, .last = 5000}}) ==
-          refusal{discovery_error::too_large, "dns_pattern.numbers"});
+          refusal{discovery_error::too_large, "numbers"});
     auto parts = dns_pattern::create({.prefix = "n", .domain = "x.org"});
     REQUIRE(parts);
     dns_zone zone;

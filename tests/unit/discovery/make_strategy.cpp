@@ -204,8 +204,10 @@ TEST_CASE("dns_pattern: errors are placed in the text") {
     check_refused("dns_pattern pattern=n*.example.org first=5 last=4", {discovery_error::bad_range, 48, "last"});
     check_refused("dns_pattern pattern=n*.example.org first=100", {discovery_error::bad_range, 41, "first"});
     std::string const too_many = "dns_pattern pattern=n*.example.org last=100000";
-    CHECK(discovery::standard_providers().explain(too_many, discovery::make_strategy(too_many, {}).error()) ==
-          "the input is too large: 100000; the limit is 4096 (dns_pattern.numbers)");
+    check_refused(too_many, {discovery_error::too_large, 40, "last"});
+    CHECK(discovery::standard_providers()
+              .explain(too_many, discovery::make_strategy(too_many, {}).error())
+              .find("100000; the limit is 4096") != std::string::npos);
     check_refused("dns_pattern pattern=n*.example.org last=x", {discovery_error::bad_option, 40, "last"});
 }
 

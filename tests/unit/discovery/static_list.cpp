@@ -170,11 +170,12 @@ TEST_CASE("a list longer than its limit is refused with its length") {
     auto const made = static_list::create("a b c", {.max_entries = 2});
     REQUIRE_FALSE(made);
     CHECK(made.error() == discovery_error::too_large);
-    CHECK(made.error().message() == "discovery: the input is too large: 3; the limit is 2 (static_list.peers)");
+    CHECK(made.error().position() == 3);
+    CHECK(made.error().excess() == peerkit::count_over(2, 3));
     auto const from = static_list::create({"a", "b", "c"}, {.max_entries = 2});
     REQUIRE_FALSE(from);
     CHECK(from.error() == discovery_error::too_large);
-    CHECK(from.error().message() == made.error().message());
+    CHECK(from.error().excess() == made.error().excess());
 }
 
 TEST_CASE("an empty list finds nobody, which is no failure") {

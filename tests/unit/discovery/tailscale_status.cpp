@@ -968,7 +968,7 @@ TEST_CASE("the size limit is exact") {
     filter.max_document = document.size() - 1;
     error const why = refusal(document, filter);
     CHECK(why == discovery_error::too_large);
-    CHECK(why.position() == peerkit::detail::bytes_over(filter.max_document, document.size()));
+    CHECK(why.excess() == peerkit::bytes_over(filter.max_document, document.size()));
 }
 
 TEST_CASE("nesting beyond the limit is refused with the limit") {

@@ -82,7 +82,7 @@ inline void append_base64(byte_view bytes, std::string& to) {
     if (text.size() % 4 != 0) return fail(core_error::bad_base64, text.size(), "length");
     std::size_t const padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
     std::size_t const size = text.size() / 4 * 3 - padding;
-    if (out.size() < size) return fail_over_limit(core_error::too_long, size, out.size(), "base64");
+    if (out.size() < size) return fail(core_error::too_long, bytes_over(out.size(), size), "base64");
 
     std::size_t const digits = text.size() - padding;
     std::byte* to = out.data();

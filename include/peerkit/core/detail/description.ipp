@@ -34,13 +34,13 @@ PEERKIT_DECL result<void> normalize(description& d) {
     if (auto ok = check_text(d.version, limits::version_text, "version"); !ok) return ok;
     if (d.gossip_port == 0) return fail(core_error::bad_port, 0, "gossip port");
     if (d.addresses.size() > limits::addresses)
-        return fail_over_limit(core_error::too_long, d.addresses.size(), limits::addresses, "addresses");
+        return fail(core_error::too_long, count_over(limits::addresses, d.addresses.size()), "addresses");
     for (std::size_t i = 0; i < d.addresses.size(); ++i) {
         if (!d.addresses[i].address) return fail(core_error::bad_address, i, "addresses");
     }
     auto const check_names = [](std::vector<std::string> const& names, std::size_t most, std::size_t longest,
                                 char const* list, char const* one) -> result<void> {
-        if (names.size() > most) return fail_over_limit(core_error::too_long, names.size(), most, list);
+        if (names.size() > most) return fail(core_error::too_long, count_over(most, names.size()), list);
         for (std::size_t i = 0; i < names.size(); ++i) {
             if (auto ok = check_name(names[i], longest, one); !ok) return ok;
             if (i != 0 && names[i - 1] == names[i]) return fail(core_error::duplicate_key, i, list);
@@ -53,14 +53,14 @@ PEERKIT_DECL result<void> normalize(description& d) {
         return ok;
     }
     if (d.labels.size() > limits::labels)
-        return fail_over_limit(core_error::too_long, d.labels.size(), limits::labels, "labels");
+        return fail(core_error::too_long, count_over(limits::labels, d.labels.size()), "labels");
     for (std::size_t i = 0; i < d.labels.size(); ++i) {
         if (auto ok = check_name(d.labels[i].key, limits::label_key, "label key"); !ok) return ok;
         if (auto ok = check_text(d.labels[i].value, limits::label_value, "label value"); !ok) return ok;
         if (i != 0 && d.labels[i - 1].key == d.labels[i].key) return fail(core_error::duplicate_key, i, "labels");
     }
     if (d.services.size() > limits::services)
-        return fail_over_limit(core_error::too_long, d.services.size(), limits::services, "services");
+        return fail(core_error::too_long, count_over(limits::services, d.services.size()), "services");
     for (std::size_t i = 0; i < d.services.size(); ++i) {
         if (auto ok = check_name(d.services[i].name, limits::service_name, "service name"); !ok) return ok;
         if (auto ok = check_text(d.services[i].info, limits::service_info, "service info"); !ok) return ok;

@@ -28,7 +28,7 @@ PEERKIT_DECL result<void> set_label(description& d, std::string_view key, std::s
         return {};
     }
     if (d.labels.size() >= limits::labels)
-        return fail_over_limit(core_error::too_long, d.labels.size() + 1, limits::labels, "labels");
+        return fail(core_error::too_long, count_over(limits::labels, d.labels.size() + 1), "labels");
     d.labels.push_back({std::string{key}, std::string{value}});
     return {};
 }
@@ -49,7 +49,7 @@ PEERKIT_DECL result<void> upsert_service(description& d, service entry) {
         return {};
     }
     if (d.services.size() >= limits::services)
-        return fail_over_limit(core_error::too_long, d.services.size() + 1, limits::services, "services");
+        return fail(core_error::too_long, count_over(limits::services, d.services.size() + 1), "services");
     d.services.push_back(std::move(entry));
     return {};
 }

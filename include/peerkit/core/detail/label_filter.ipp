@@ -20,7 +20,7 @@ PEERKIT_DECL result<label_filter> label_filter::parse(std::string_view text) {
     }
     for (;;) {
         if (made.terms_.size() == max_terms)
-            return fail_over_limit(core_error::too_long, max_terms + 1, max_terms, "conditions");
+            return fail(core_error::too_long, count_over(max_terms, max_terms + 1), "conditions");
         auto read = read_term(text, at);
         if (!read) return fail(read.error());
         made.terms_.push_back(std::move(*read));
@@ -68,7 +68,7 @@ PEERKIT_DECL result<label_filter::term> label_filter::read_term(std::string_view
         if (auto const ok = check_text(value->text, limits::label_value, "label value"); !ok)
             return fail(ok.error() == core_error::too_long ? ok.error() : ok.error().at(value_at, "label value"));
         if (made.values.size() == max_terms)
-            return fail_over_limit(core_error::too_long, max_terms + 1, max_terms, "values");
+            return fail(core_error::too_long, count_over(max_terms, max_terms + 1), "values");
         made.values.push_back(std::move(*value));
         if (at == text.size() || text[at] == ',') return made;
     }

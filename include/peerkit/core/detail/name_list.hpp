@@ -53,7 +53,7 @@ template <typename Names>
     std::string made;
     for (std::size_t at = 0; (at = text.find_first_not_of(between, at)) != text.npos;) {
         std::string_view const name = text.substr(at, text.find_first_of(between, at) - at);
-        if (name.size() > longest) return fail_over_limit(core_error::too_long, name.size(), longest, field);
+        if (name.size() > longest) return fail(core_error::too_long, bytes_over(longest, name.size()), field);
         for (std::size_t i = 0; i < name.size(); ++i) {
             if (name[i] != '*' && name[i] != '?' && !check_name(name.substr(i, 1), 1, field))
                 return fail(core_error::bad_character, at + i, field);

@@ -59,7 +59,7 @@ inline constexpr std::size_t max_node_ids = 65536;
         if (!id) return fail(id.error().at(offset, "node id"));
         if (!*id) return fail(core_error::out_of_range, offset, "node id");
         if (ids.size() == max_node_ids)
-            return fail_over_limit(core_error::too_long, max_node_ids + 1, max_node_ids, "node ids");
+            return fail(core_error::too_long, count_over(max_node_ids, max_node_ids + 1), "node ids");
         ids.push_back(*id);
     }
     return ids;

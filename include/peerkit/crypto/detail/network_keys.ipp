@@ -32,7 +32,7 @@ PEERKIT_DECL result<network_keys> network_keys::parse(std::string_view text) noe
         if (!one) return fail(one.error());
         return network_keys{std::move(*one), std::nullopt};
     }
-    if (count > 2) return fail_over_limit(crypto_error::key_ring_full, count, 2, "network keys");
+    if (count > 2) return fail(crypto_error::key_ring_full, count_over(2, count), "network keys");
     auto first = network_key::parse(words[0]);
     if (!first) return fail(first.error());
     auto other = network_key::parse(words[1]);

@@ -112,7 +112,7 @@ PEERKIT_DECL void pubsub_machine::on_stop() {
 
 PEERKIT_DECL result<void> pubsub_machine::check(std::string_view topic, byte_view payload) {
     if (payload.size() > most_message)
-        return fail_over_limit(data_error::value_too_large, payload.size(), most_message, "message");
+        return fail(data_error::value_too_large, bytes_over(most_message, payload.size()), "message");
     return wire::check_topic(topic);
 }
 

@@ -22,7 +22,7 @@ PEERKIT_DECL result<void> subscriber::add(std::string const& prefix) {
     if (part == max_parts) {
         // A prefix is never split, so what is left of each part is lost.
         constexpr std::size_t limit = max_parts * group::max_part_size;
-        return fail_over_limit(data_error::too_many_subscriptions, limit + size, limit);
+        return fail(data_error::too_many_subscriptions, bytes_over(limit, limit + size));
     }
     parts_.resize(std::max(parts_.size(), part + 1));
     parts_[part].insert(prefix);

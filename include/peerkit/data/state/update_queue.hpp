@@ -54,7 +54,7 @@ public:
     [[nodiscard]] bool has_unsent() const noexcept { return !updates_.empty() || sent_ != packed(); }
     /// Returns `data_error::value_too_large` or `queue_full` if `push` must not be called.
     [[nodiscard]] result<void> check_room(std::string_view key, std::size_t size) const {
-        if (size > max_update_size) return fail_over_limit(data_error::value_too_large, size, max_update_size);
+        if (size > max_update_size) return fail(data_error::value_too_large, bytes_over(max_update_size, size));
         auto const replaced = by_key_.find(key);
         std::size_t const freed = replaced == by_key_.end() ? 0 : cost_of(key, replaced->second->value.size());
         if (bytes_ - freed + cost_of(key, size) > max_bytes_) return fail(data_error::queue_full);

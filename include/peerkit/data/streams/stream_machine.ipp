@@ -130,10 +130,10 @@ PEERKIT_DECL result<stream_end*> stream_machine::add(stream_key const& key) {
     auto const first = streams_.lower_bound({key.peer});
     auto const with_peer = std::distance(first, streams_.upper_bound({key.peer, ~std::uint64_t{0}}));
     if (streams_.size() >= options_.max_streams)
-        return fail_over_limit(data_error::stream_limit, streams_.size() + 1, options_.max_streams);
+        return fail(data_error::stream_limit, count_over(options_.max_streams, streams_.size() + 1));
     if (static_cast<std::size_t>(with_peer) >= options_.max_streams_per_member)
-        return fail_over_limit(data_error::stream_limit, options_.max_streams_per_member + 1,
-                               options_.max_streams_per_member);
+        return fail(data_error::stream_limit,
+                    count_over(options_.max_streams_per_member, options_.max_streams_per_member + 1));
     auto const scheduler = with_peer == 0 ? std::make_shared<stream_scheduler>(node_) : first->second->scheduler();
     auto const [added, is_new] = streams_.emplace(key, std::make_shared<stream_end>(node_, key, options_, scheduler));
     if (!is_new) return fail(data_error::malformed);
@@ -167,7 +167,7 @@ PEERKIT_DECL result<msg::stream_credit_response> stream_machine::on_open(stream_
     std::size_t const max_backlog = options_.max_streams - options_.max_streams / 2;
     drop_cancelled(*target);
     if (target->backlog.size() >= max_backlog + target->acceptors.size())
-        return fail_over_limit(data_error::stream_limit, max_backlog + 1, max_backlog);
+        return fail(data_error::stream_limit, count_over(max_backlog, max_backlog + 1));
     auto const stream = add(key);
     if (!stream) return fail(stream.error());
     (*stream)->on_credit(request.limit);

@@ -11,8 +11,8 @@ namespace discovery {
 PEERKIT_DECL result<dns_name> dns_name::create(dns_name_options options) {
     if (options.names.empty()) return detail::refuse("dns_name", {discovery_error::missing_option, 0, "names"});
     if (options.names.size() > options.max_names) {
-        return detail::refuse("dns_name.names", {discovery_error::too_large,
-                                                 peerkit::detail::count_over(options.max_names, options.names.size())});
+        return detail::refuse(
+            "dns_name", {discovery_error::too_large, count_over(options.max_names, options.names.size()), "names"});
     }
     if (options.port == 0) return detail::refuse_option("dns_name", "port");
     if (options.timeout <= duration::zero()) return detail::refuse_option("dns_name", "timeout");

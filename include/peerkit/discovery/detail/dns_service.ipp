@@ -115,7 +115,7 @@ PEERKIT_DECL void dns_service::take_records(std::vector<service_record>& got) {
                      [](service_record const& a, service_record const& b) { return a.priority < b.priority; });
     if (got.size() > options_.max_records) {
         tell(notice::severity::warning,
-             {discovery_error::too_large, peerkit::detail::count_over(options_.max_records, got.size()), "SRV"}, "");
+             {discovery_error::too_large, count_over(options_.max_records, got.size()), "SRV"}, "");
         got.resize(options_.max_records);
     }
     records_ = std::move(got);

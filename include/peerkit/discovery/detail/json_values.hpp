@@ -214,8 +214,7 @@ namespace detail {
             if (at >= text.size()) return error{discovery_error::not_json, quote, "string without end"};
         } else if (c == '{' || c == '[') {
             open.push_back(c);
-            if (open.size() > max_depth)
-                return error{discovery_error::too_deep, peerkit::detail::count_over(max_depth), "levels"};
+            if (open.size() > max_depth) return error{discovery_error::too_deep, count_over(max_depth), "levels"};
         } else if (c == '}' || c == ']') {
             if (open.back() != (c == '}' ? '{' : '[')) return error{discovery_error::not_json, at, "bracket"};
             open.pop_back();
@@ -234,8 +233,7 @@ namespace detail {
                                        simdjson::ondemand::document* doc = nullptr) {
     if (code == simdjson::MEMALLOC) return error{discovery_error::unavailable, ENOMEM, "JSON document"};
     if (code == simdjson::CAPACITY)
-        return error{discovery_error::too_large, peerkit::detail::bytes_over(simdjson::SIMDJSON_MAXSIZE_BYTES),
-                     "JSON document"};
+        return error{discovery_error::too_large, bytes_over(simdjson::SIMDJSON_MAXSIZE_BYTES), "JSON document"};
     if (auto const fault = find_json_fault(document, max_depth)) return *fault;
     char const* here = document.data();
     if (doc != nullptr && doc->current_location().get(here)) here = document.data() + document.size();

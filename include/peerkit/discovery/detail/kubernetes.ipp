@@ -94,8 +94,7 @@ PEERKIT_DECL step kubernetes::take_setting(ticket which, outcome const& got) {
 }
 
 PEERKIT_DECL step kubernetes::ask_for_page(std::string_view continuation) {
-    if (++pages_ > most_pages)
-        return failure({discovery_error::too_large, peerkit::detail::count_over(most_pages), "pages"}, server());
+    if (++pages_ > most_pages) return failure({discovery_error::too_large, count_over(most_pages), "pages"}, server());
     http_request asked{.url = server(), .timeout = options_.request_timeout};
     asked.target = "/apis/discovery.k8s.io/v1/namespaces/" + settings_[own_name_space] +
                    "/endpointslices?limit=50&labelSelector=kubernetes.io%2Fservice-name%3D" + options_.service;

@@ -66,7 +66,6 @@ void take_lookups(Options& into, provider_values const& options, strategy_contex
 template <typename S>
 [[nodiscard]] result<any_strategy> made_or(result<S> made, provider_values const& options) {
     if (made) return any_strategy{std::move(*made)};
-    if (made.error().detail() == error_detail::excess) return fail(made.error()); // an offset would replace the limit
     return fail(options.place(made.error(), made.error().field().data(), false));
 }
 

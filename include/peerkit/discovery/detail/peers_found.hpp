@@ -74,8 +74,7 @@ public:
     /// Ends the list.
     /// @par Errors `too_large`
     [[nodiscard]] result<parsed_peers> take() {
-        if (count_ > most_)
-            return fail(discovery_error::too_large, peerkit::detail::count_over(most_, count_), "entries");
+        if (count_ > most_) return fail(discovery_error::too_large, count_over(most_, count_), "entries");
         return std::move(made_);
     }
 

@@ -69,7 +69,7 @@ PEERKIT_DECL result<parsed_peers> parse_peers(std::string_view text, peers_text_
     if (options.default_port == 0) return fail(discovery_error::bad_option, 0, "default port");
     if (!is_plain && options.yaml == nullptr) return fail(discovery_error::no_yaml_reader, 0, "format");
     if (text.size() > options.max_bytes)
-        return fail(discovery_error::too_large, peerkit::detail::bytes_over(options.max_bytes, text.size()), "text");
+        return fail(discovery_error::too_large, bytes_over(options.max_bytes, text.size()), "text");
     // A plain list may have other encodings in comments, and names each entry that has one.
     std::size_t const invalid =
         std::min(text.find('\0'), is_plain ? text.size() : find_invalid_utf8(text).value_or(text.size()));
@@ -92,8 +92,8 @@ PEERKIT_DECL std::string explain_peers(error const& why, peers_text_options cons
         return "it is not valid UTF-8 text at byte " + std::to_string(why.position()) + ": save it as UTF-8";
     if (why != discovery_error::too_large) return why.message();
     bool const is_text = why.field() == "text";
-    return std::to_string(peerkit::detail::actual_in(why.position())) + (is_text ? " bytes" : " entries") +
-           "; the limit is " + std::to_string(is_text ? options.max_bytes : options.max_entries);
+    return std::to_string(why.position()) + (is_text ? " bytes" : " entries") + "; the limit is " +
+           std::to_string(is_text ? options.max_bytes : options.max_entries);
 }
 
 } // namespace discovery

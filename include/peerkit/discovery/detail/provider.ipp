@@ -40,10 +40,9 @@ private:
     [[nodiscard]] result<provider_text> read_strategy(std::size_t depth) {
         skip_blanks();
         if (depth > provider_limits::depth)
-            return fail(discovery_error::too_deep, peerkit::detail::count_over(provider_limits::depth), "levels");
+            return fail(discovery_error::too_deep, count_over(provider_limits::depth), "levels");
         if (++count_ > provider_limits::strategies)
-            return fail(discovery_error::too_large, peerkit::detail::count_over(provider_limits::strategies),
-                        "strategies");
+            return fail(discovery_error::too_large, count_over(provider_limits::strategies), "strategies");
         provider_text made;
         made.offset = at_;
         std::string_view const name = read_name();
@@ -69,7 +68,7 @@ private:
         do {
             ++at_; // '(' or ','
             if (into.parts.size() == provider_limits::parts) {
-                return fail(discovery_error::too_large, peerkit::detail::count_over(provider_limits::parts),
+                return fail(discovery_error::too_large, count_over(provider_limits::parts),
                             "strategies in parentheses");
             }
             auto part = read_strategy(depth + 1);
@@ -100,7 +99,7 @@ private:
             return {};
         }
         if (into.options.size() == provider_limits::options) {
-            return fail(discovery_error::too_large, peerkit::detail::count_over(provider_limits::options), "options");
+            return fail(discovery_error::too_large, count_over(provider_limits::options), "options");
         }
         into.options.push_back(std::move(one));
         return {};
@@ -143,8 +142,7 @@ private:
 
 PEERKIT_DECL result<provider_text> parse_provider(std::string_view text) {
     if (text.size() > provider_limits::bytes)
-        return fail(discovery_error::too_large, peerkit::detail::bytes_over(provider_limits::bytes, text.size()),
-                    "text");
+        return fail(discovery_error::too_large, bytes_over(provider_limits::bytes, text.size()), "text");
     return detail::provider_reader{text}.read();
 }
 

@@ -20,7 +20,7 @@ PEERKIT_DECL result<static_list> static_list::create(std::vector<std::string> co
                                                      std::vector<refused_entry>* refused) {
     if (refused != nullptr) refused->clear();
     if (peers.size() > options.max_entries)
-        return refuse({discovery_error::too_large, peerkit::detail::count_over(options.max_entries, peers.size())});
+        return refuse({discovery_error::too_large, count_over(options.max_entries, peers.size()), "entries"});
     parsed_peers all;
     for (std::size_t i = 0; i < peers.size(); ++i) {
         auto one = parse_peers(peers[i], {.default_port = options.default_port, .max_entries = options.max_entries});

@@ -13,8 +13,7 @@ PEERKIT_DECL result<void> tailscale_status_parser::parse(std::string_view docume
                                                          tailscale_status& out) {
     out.clear();
     if (document.size() > filter.max_document)
-        return fail(discovery_error::too_large, peerkit::detail::bytes_over(filter.max_document, document.size()),
-                    "document");
+        return fail(discovery_error::too_large, bytes_over(filter.max_document, document.size()), "document");
     copy_.reserve(document.size() + simdjson::SIMDJSON_PADDING);
     copy_.assign(document);
     return parse_padded(simdjson::padded_string_view{copy_.data(), copy_.size(), copy_.capacity()}, filter, out);
@@ -24,8 +23,7 @@ PEERKIT_DECL result<void> tailscale_status_parser::parse_padded(simdjson::padded
                                                                 tailscale_filter const& filter, tailscale_status& out) {
     out.clear();
     if (document.size() > filter.max_document)
-        return fail(discovery_error::too_large, peerkit::detail::bytes_over(filter.max_document, document.size()),
-                    "document");
+        return fail(discovery_error::too_large, bytes_over(filter.max_document, document.size()), "document");
     std::string_view const text{document.data(), document.size()};
     std::size_t const mark = byte_order_mark(text);
     text_ = text.substr(mark);

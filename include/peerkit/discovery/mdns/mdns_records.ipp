@@ -32,7 +32,7 @@ PEERKIT_DECL result<void> mdns_records::set_text(std::span<std::string const> te
         encoded.push_back(static_cast<char>(one.size()));
         encoded.append(one);
         if (encoded.size() > mdns_send_limit)
-            return fail(discovery_error::too_large, peerkit::detail::bytes_over(mdns_send_limit), "text");
+            return fail(discovery_error::too_large, bytes_over(mdns_send_limit), "text");
     }
     if (text.empty()) encoded.push_back('\0');
     // Room for a longer name after a conflict.
@@ -183,7 +183,7 @@ PEERKIT_DECL result<void> mdns_records::check_size() const {
         out.written().size() <= mdns_send_limit) {
         return {};
     }
-    return fail(discovery_error::too_large, peerkit::detail::bytes_over(mdns_send_limit, out.written().size()), "text");
+    return fail(discovery_error::too_large, bytes_over(mdns_send_limit, out.written().size()), "text");
 }
 
 PEERKIT_DECL bool mdns_records::write_one(wire::dns_writer& out, mdns_record_set set, wire::dns_section section,

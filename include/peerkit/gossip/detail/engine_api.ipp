@@ -75,7 +75,7 @@ PEERKIT_DECL void engine_core::cancel_request(request_id which, outbox& out) {
 
 PEERKIT_DECL result<void> engine_core::respond(request_id to, byte_view payload, time_point now, outbox& out) {
     if (payload.size() > limits::payload)
-        return fail_over_limit(gossip_error::message_too_large, payload.size(), limits::payload, "answer");
+        return fail(gossip_error::message_too_large, bytes_over(limits::payload, payload.size()), "answer");
     enter(now, &out);
     check_keys();
     return request_server_.finish(*this, to, wire::response_status::answered, payload);

@@ -16,14 +16,14 @@ PEERKIT_DECL result<void> check_own_entry(std::string_view key, std::size_t valu
                                           entry_totals others) noexcept {
     if (auto ok = wire::check_entry_key(key); !ok) return ok;
     if (value_size > limits::entry_value)
-        return fail_over_limit(gossip_error::entry_too_large, value_size, limits::entry_value, "limits::entry_value");
+        return fail(gossip_error::entry_too_large, bytes_over(limits::entry_value, value_size), "limits::entry_value");
     if (others.count >= limits::own_entries)
-        return fail_over_limit(gossip_error::too_many_entries, others.count + 1, limits::own_entries,
-                               "limits::own_entries");
+        return fail(gossip_error::too_many_entries, count_over(limits::own_entries, others.count + 1),
+                    "limits::own_entries");
     std::size_t const total = others.bytes + wire::entry_view::size_of(key, value_size, is_for_session);
     if (total > limits::own_entry_bytes)
-        return fail_over_limit(gossip_error::too_many_entries, total, limits::own_entry_bytes,
-                               "limits::own_entry_bytes");
+        return fail(gossip_error::too_many_entries, bytes_over(limits::own_entry_bytes, total),
+                    "limits::own_entry_bytes");
     return {};
 }
 

@@ -20,7 +20,7 @@ namespace gossip::detail {
                                                  std::size_t max_size) noexcept {
     if (auto ok = wire::check_topic(topic); !ok) return ok;
     if (payload.size() > max_size)
-        return fail_over_limit(gossip_error::message_too_large, payload.size(), max_size, "payload");
+        return fail(gossip_error::message_too_large, bytes_over(max_size, payload.size()), "payload");
     return {};
 }
 

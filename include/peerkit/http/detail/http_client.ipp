@@ -228,8 +228,7 @@ PEERKIT_DECL http_answer http_client::ask(std::shared_ptr<shared> self, std::sha
     if (auto const ok = check_http_request(what); !ok) co_return fail(ok.error());
     if (stop->stopped()) co_return fail(discovery_error::unavailable, ECANCELED, "http");
     if (self->full() && self->waiting.size() >= self->options.most_waiting)
-        co_return fail(discovery_error::too_many, peerkit::detail::count_over(self->options.most_waiting),
-                       "waiting HTTP requests");
+        co_return fail(discovery_error::too_many, count_over(self->options.most_waiting), "waiting HTTP requests");
 
     duration const limit = std::clamp<duration>(what.timeout, duration::zero(), std::chrono::hours{24});
     auto const attempt = std::make_shared<stop_state>();

@@ -158,7 +158,8 @@ PEERKIT_DECL error http_exchange::failure() const noexcept {
     if (!answered) return {unavailable, code, "the server closed the connection; if it speaks TLS, write https://"};
     if (broken) return {unavailable, code, "receive"};
     error const why = read ? error{bad_reply} : read.error();
-    return {why.detail() == error_detail::excess ? too_large : bad_reply, why.position(), why.field().data()};
+    if (auto const numbers = why.excess()) return {too_large, *numbers, why.field().data()};
+    return {bad_reply, why.position(), why.field().data()};
 }
 
 PEERKIT_DECL error why_ended(watchdog const& guard, duration limit, error const& otherwise) noexcept {

@@ -92,7 +92,12 @@ private:
     http_parser(bool requests, http_request_limits const& limits, std::size_t enough_lines) noexcept
         : limits_{limits}, enough_lines_{enough_lines}, lines_left_{enough_lines}, requests_{requests} {}
 
-    PEERKIT_DECL void refuse(net_error why, std::uint64_t position, char const* field) noexcept;
+    /// @param detail a position, or a `limit_excess`
+    template <typename Detail>
+    void refuse(net_error why, Detail const& detail, char const* field) noexcept {
+        refuse(error{why, detail, field});
+    }
+    PEERKIT_DECL void refuse(error const& why) noexcept;
     PEERKIT_DECL void take_body(std::string_view& rest);
     PEERKIT_DECL void take_line(std::string_view& rest);
     PEERKIT_DECL void on_line(std::string_view line, std::uint64_t begin);

@@ -55,8 +55,8 @@ PEERKIT_DECL unsigned http_parser::status_of(error const& why) noexcept {
     return 400;
 }
 
-PEERKIT_DECL void http_parser::refuse(net_error why, std::uint64_t position, char const* field) noexcept {
-    failure_ = error{why, position, field};
+PEERKIT_DECL void http_parser::refuse(error const& why) noexcept {
+    failure_ = why;
     at_ = where::failed;
 }
 
@@ -68,8 +68,12 @@ PEERKIT_DECL void http_parser::take_body(std::string_view& rest) {
         if (--lines_left_ == 0) part = part.substr(0, at), enough = true;
     }
     std::string& body = made_.body;
-    if (part.size() > limits_.body - body.size())
-        return refuse(net_error::http_body_too_large, peerkit::detail::bytes_over(limits_.body), "http body");
+    if (std::size_t const room = limits_.body - body.size(); part.size() > room) {
+        if (enough_lines_ != SIZE_MAX)
+            return refuse(net_error::http_body_too_large, bytes_over(limits_.body), "http body");
+        part = part.substr(0, room);
+        enough = true;
+    }
     constexpr std::size_t spare = 64;
     if (std::size_t const needed = body.size() + part.size() + spare; !requests_ && body.capacity() < needed)
         body.reserve(std::max(needed, 2 * body.size()));
@@ -92,7 +96,7 @@ PEERKIT_DECL void http_parser::take_line(std::string_view& rest) {
     std::string_view line = rest.substr(0, end);
     std::size_t const taken = line.size() + (end != rest.npos ? 1 : 0);
     if (taken > limits_.head - line_bytes_)
-        return refuse(net_error::http_head_too_large, peerkit::detail::bytes_over(limits_.head),
+        return refuse(net_error::http_head_too_large, bytes_over(limits_.head),
                       requests_ && at_ == where::start ? "URL" : "head");
     line_bytes_ += taken;
     consumed_ += taken;
@@ -178,7 +182,7 @@ PEERKIT_DECL void http_parser::on_header(std::string_view line, std::uint64_t be
         return refuse(net_error::http_bad_header, begin, "header");
     if (at_ == where::trailer) return; // trailers may be dropped (RFC 9110, 6.5.1)
     if (made_.headers.size() == limits_.headers)
-        return refuse(net_error::http_head_too_large, peerkit::detail::count_over(limits_.headers), "headers");
+        return refuse(net_error::http_head_too_large, count_over(limits_.headers), "headers");
     std::string name = http_syntax::lowered(line.substr(0, colon));
     std::string_view const value = http_syntax::trimmed(line.substr(colon + 1));
     if (name == "content-length") {
@@ -224,7 +228,7 @@ PEERKIT_DECL void http_parser::on_head_end(std::uint64_t begin) {
         return;
     }
     if (lines_left_ == 0 && left_ > limits_.body)
-        return refuse(net_error::http_body_too_large, peerkit::detail::bytes_over(limits_.body, left_), "http body");
+        return refuse(net_error::http_body_too_large, bytes_over(limits_.body, left_), "http body");
     if (!requests_ && !chunked_ && !has_length_) {
         to_end_ = true;
         made_.keep_alive = false;
@@ -239,7 +243,7 @@ PEERKIT_DECL void http_parser::on_chunk_size(std::string_view line, std::uint64_
     if (wrong != std::errc{} || (!extension.empty() && extension.front() != ';'))
         return refuse(net_error::http_bad_chunk, begin, "http body");
     if (lines_left_ == 0 && left_ > limits_.body - made_.body.size())
-        return refuse(net_error::http_body_too_large, peerkit::detail::bytes_over(limits_.body), "http body");
+        return refuse(net_error::http_body_too_large, bytes_over(limits_.body), "http body");
     at_ = left_ == 0 ? where::trailer : where::body;
 }
 

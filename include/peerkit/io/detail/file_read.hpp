@@ -89,8 +89,7 @@ namespace detail {
         std::size_t const got =
             co_await pipe.async_read_some(asio::buffer(block), asio::redirect_error(asio::use_awaitable, ended));
         std::string all = remember_pipe(about, std::string_view{block}.substr(0, got));
-        if (all.size() > max_bytes)
-            co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(max_bytes), "pipe");
+        if (all.size() > max_bytes) co_return fail(discovery_error::too_large, bytes_over(max_bytes), "pipe");
         if (!ended) continue;
         if (!sys::is_end(ended))
             co_return fail(discovery_error::unavailable, stop->stopped() ? ECANCELED : system_code(ended), "pipe");
@@ -117,7 +116,7 @@ template <std::convertible_to<asio::any_io_executor> Executor>
     if (about.is_pipe()) co_return co_await read_pipe(executor, std::move(stop), std::move(file), request.max_bytes);
     std::uint64_t const size = about.size();
     if (size > request.max_bytes)
-        co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(request.max_bytes, size), "file");
+        co_return fail(discovery_error::too_large, bytes_over(request.max_bytes, size), "file");
 
     discovery::file_text read;
     read.stamp = stamp_of(about);
@@ -133,7 +132,7 @@ template <std::convertible_to<asio::any_io_executor> Executor>
         read.text.resize(before + got);
         if (got == 0) co_return read;
         if (read.text.size() > request.max_bytes)
-            co_return fail(discovery_error::too_large, peerkit::detail::bytes_over(request.max_bytes), "file");
+            co_return fail(discovery_error::too_large, bytes_over(request.max_bytes), "file");
         co_await asio::post(executor, asio::use_awaitable);
         if (stop->stopped()) co_return detail::file_failed(ECANCELED);
     }

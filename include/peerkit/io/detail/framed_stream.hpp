@@ -81,7 +81,6 @@ public:
         ++frames_;
         std::uint64_t const here = queue_.size() + bytes.size(), total = counted_->stream_bytes_waiting + bytes.size();
         if (here > bounds_.write_queue || total > bounds_.write_queues) {
-            using peerkit::detail::bytes_over;
             failure_ = here > bounds_.write_queue
                            ? error{net_error::write_queue_full, bytes_over(bounds_.write_queue, here), "stream"}
                            : error{net_error::write_queue_full, bytes_over(bounds_.write_queues, total), "all streams"};

@@ -61,8 +61,7 @@ public:
     [[nodiscard]] result<void> read(std::string_view body, answer& out) {
         out.clear();
         if (body.size() > max_body_)
-            return fail(discovery::discovery_error::too_large, peerkit::detail::bytes_over(max_body_, body.size()),
-                        "document");
+            return fail(discovery::discovery_error::too_large, bytes_over(max_body_, body.size()), "document");
         copy_.reserve(body.size() + simdjson::SIMDJSON_PADDING);
         copy_.assign(body);
         return read_padded(simdjson::padded_string_view{copy_.data(), copy_.size(), copy_.capacity()}, out);
@@ -72,8 +71,7 @@ public:
     [[nodiscard]] result<void> read_padded(simdjson::padded_string_view body, answer& out) {
         out.clear();
         if (body.size() > max_body_)
-            return fail(discovery::discovery_error::too_large, peerkit::detail::bytes_over(max_body_, body.size()),
-                        "document");
+            return fail(discovery::discovery_error::too_large, bytes_over(max_body_, body.size()), "document");
         text_ = {body.data(), body.size()};
         out_ = &out;
         fault_.reset();

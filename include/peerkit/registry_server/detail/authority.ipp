@@ -126,7 +126,7 @@ PEERKIT_DECL result<void> authority::make_room(std::uint64_t source, turn const&
     if (source != 0) {
         auto const held = sources_.find(source);
         if (held != sources_.end() && held->second >= options_.rows_of_source) {
-            return fail_over_limit(registry_error::too_many, held->second + 1, options_.rows_of_source, "source");
+            return fail(registry_error::too_many, count_over(options_.rows_of_source, held->second + 1), "source");
         }
     }
     if (!in.table.full()) return {};

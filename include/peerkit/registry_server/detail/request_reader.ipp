@@ -22,7 +22,7 @@ public:
         constexpr std::size_t depth = request_reader::max_depth;
         fault_.reset();
         if (body.size() > max_request_body)
-            return error::over_limit(registry_error::too_large, body.size(), max_request_body, "body");
+            return error{registry_error::too_large, bytes_over(max_request_body, body.size()), "body"};
         if (body.empty()) return error{empty_document, 0, "body"};
         if (parser_.max_depth() != depth && parser_.allocate(max_request_body, depth))
             return error{registry_error::busy, 1, "memory"};

@@ -18,7 +18,7 @@ PEERKIT_DECL result<dns_zone> dns_zone::make(dns_zone_options options, std::uint
     if (!domain) return fail(domain.error());
     if (domain->is_root()) return fail(core_error::empty, 0, "domain");
     if (domain->view().size() > max_domain_size)
-        return fail_over_limit(core_error::too_long, options.domain.size(), max_domain_size - 2, "domain");
+        return fail(core_error::too_long, count_over(max_domain_size - 2, options.domain.size()), "domain");
     if (options.time_to_live < std::chrono::seconds{0} || options.time_to_live > std::chrono::hours{24})
         return fail(core_error::out_of_range, 0, "time_to_live");
     if (options.most_addresses == 0) return fail(core_error::out_of_range, 0, "most_addresses");

@@ -160,7 +160,7 @@ private:
 
 PEERKIT_DECL result<loaded_state> decode_snapshot(std::string_view text) {
     if (text.size() > max_snapshot)
-        return fail_over_limit(store_error::too_large, text.size(), max_snapshot, "snapshot");
+        return fail(store_error::too_large, bytes_over(max_snapshot, text.size()), "snapshot");
     if (text.size() < detail::snapshot_envelope || !text.starts_with(detail::snapshot_opening)) {
         return fail(store_error::not_ours, 0, "snapshot");
     }

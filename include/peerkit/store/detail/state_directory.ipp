@@ -92,7 +92,7 @@ PEERKIT_DECL result<std::optional<std::string>> state_directory::read(char const
     if (closed != 0) return detail::fail_reading("open", closed);
     auto const size = detail::check_file(file);
     if (!size) return fail(size.error());
-    if (*size > max_size) return fail_over_limit(store_error::too_large, *size, max_size, "file");
+    if (*size > max_size) return fail(store_error::too_large, bytes_over(max_size, *size), "file");
     std::string text(static_cast<std::size_t>(*size), '\0');
     std::size_t have = 0;
     // If the file was cut off since it was measured, the reader of the text notices that.

@@ -10,11 +10,11 @@ namespace store {
 
 PEERKIT_DECL result<void> check_bounds(stored_state const& state) noexcept {
     if (state.peers.size() > max_peers)
-        return fail_over_limit(store_error::too_many, state.peers.size(), max_peers, "peers");
+        return fail(store_error::too_many, count_over(max_peers, state.peers.size()), "peers");
     if (state.settings.size() > max_settings)
-        return fail_over_limit(store_error::too_many, state.settings.size(), max_settings, "settings");
+        return fail(store_error::too_many, count_over(max_settings, state.settings.size()), "settings");
     if (state.registries.size() > max_registries) {
-        return fail_over_limit(store_error::too_many, state.registries.size(), max_registries, "registries");
+        return fail(store_error::too_many, count_over(max_registries, state.registries.size()), "registries");
     }
     std::uint64_t index = 0;
     for (auto const& [key, value] : state.settings) {

@@ -161,7 +161,7 @@ PEERKIT_DECL result<std::size_t> measure_record(description const& d) noexcept {
         add_text(s.info, "services");
     }
     if (over_long != nullptr) return fail(wire_error::bad_length, 0, over_long);
-    if (crossed != nullptr) return fail_over_limit(wire_error::record_too_large, size, limits::described, crossed);
+    if (crossed != nullptr) return fail(wire_error::record_too_large, bytes_over(limits::described, size), crossed);
     return size - record_layout::signature_size;
 }
 
@@ -169,7 +169,7 @@ PEERKIT_DECL result<std::size_t> measure_record(description const& d) noexcept {
 
 PEERKIT_DECL result<record_view> record_view::parse(byte_view bytes) noexcept {
     if (bytes.size() > limits::record)
-        return fail_over_limit(wire_error::record_too_large, bytes.size(), limits::record, "record");
+        return fail(wire_error::record_too_large, bytes_over(limits::record, bytes.size()), "record");
     if (bytes.size() < layout::min_size) return fail(wire_error::truncated, bytes.size(), "record");
     if (auto const ok = detail::check_unsigned_record(bytes.first(bytes.size() - layout::signature_size)); !ok) {
         return fail(ok.error());
@@ -216,8 +216,8 @@ PEERKIT_DECL result<std::size_t> encode_record(description const& d, node_id con
     if (!measured) return fail(measured.error());
     std::size_t const size = *measured + blocks.size();
     if (size > limits::record - record_layout::signature_size)
-        return fail_over_limit(wire_error::record_too_large, size + record_layout::signature_size, limits::record,
-                               "blocks");
+        return fail(wire_error::record_too_large, bytes_over(limits::record, size + record_layout::signature_size),
+                    "blocks");
     if (out.size() < size) return fail(wire_error::no_room, size, "record");
 
     byte_writer to{out.first(size)};

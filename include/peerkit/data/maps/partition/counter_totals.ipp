@@ -22,7 +22,7 @@ PEERKIT_DECL void counter_totals::add(std::string_view name, std::int64_t amount
     if (found == totals_.end()) {
         if (used_bytes_ + cost_of(name) > max_bytes_) evict();
         if (used_bytes_ + cost_of(name) > max_bytes_)
-            return done(fail_over_limit(data_error::map_full, used_bytes_ + cost_of(name), max_bytes_));
+            return done(fail(data_error::map_full, bytes_over(max_bytes_, used_bytes_ + cost_of(name))));
         used_bytes_ += cost_of(name);
         found = totals_.emplace(name, running_total{}).first;
     }

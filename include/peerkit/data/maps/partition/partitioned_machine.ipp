@@ -134,7 +134,7 @@ PEERKIT_DECL void partitioned_machine::list(list_client::range keys, duration ti
     // The cursor may be the `key_after` a key of the maximum size.
     if (keys.prefix.size() > most_key || keys.first.size() > most_key + 1)
         return done(
-            fail_over_limit(data_error::key_too_long, std::max(keys.prefix.size(), keys.first.size()), most_key));
+            fail(data_error::key_too_long, bytes_over(most_key, std::max(keys.prefix.size(), keys.first.size()))));
     refresh_placement();
     list_client_.list(std::move(keys), timeout, std::move(done), std::move(is_wanted));
 }

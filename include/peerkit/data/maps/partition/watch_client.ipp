@@ -15,9 +15,9 @@ namespace data::detail {
 
 PEERKIT_DECL result<std::uint64_t> watch_client::add(std::string_view prefix, handler on_change,
                                                      std::function<void()> on_listed) {
-    if (prefix.size() > most_key) return fail_over_limit(data_error::key_too_long, prefix.size(), most_key);
+    if (prefix.size() > most_key) return fail(data_error::key_too_long, bytes_over(most_key, prefix.size()));
     if (watchers_.size() == max_watchers)
-        return fail_over_limit(data_error::too_many_watchers, max_watchers + 1, max_watchers);
+        return fail(data_error::too_many_watchers, count_over(max_watchers, max_watchers + 1));
     auto& [id, watcher] =
         *watchers_.emplace(++last_id_, watcher_state{std::string{prefix}, std::move(on_change), std::move(on_listed)})
              .first;

@@ -25,8 +25,8 @@ PEERKIT_DECL result<void> map_store::check(map_options const& options) {
 }
 
 PEERKIT_DECL result<void> map_store::check(std::string_view key, byte_view value, value_options const& options) {
-    if (key.size() > most_key) return fail_over_limit(data_error::key_too_long, key.size(), most_key);
-    if (value.size() > most_value) return fail_over_limit(data_error::value_too_large, value.size(), most_value);
+    if (key.size() > most_key) return fail(data_error::key_too_long, bytes_over(most_key, key.size()));
+    if (value.size() > most_value) return fail(data_error::value_too_large, bytes_over(most_value, value.size()));
     if (options.time_to_live < duration::zero()) return fail(data_error::bad_option, 0, "time_to_live");
     return {};
 }
@@ -189,7 +189,7 @@ PEERKIT_DECL result<void> map_store::make_room(std::size_t size, bool is_deletio
         if (evicts_values_ && size <= max_bytes_ && evict_value()) continue;
         if (usage_.memory + size - std::min(usage_.erasure_bytes, max_bytes_ / max_erasure_share) <= max_bytes_) break;
         if (size <= max_bytes_) refused_size_ = size;
-        return fail_over_limit(data_error::map_full, usage_.memory + size, max_bytes_);
+        return fail(data_error::map_full, bytes_over(max_bytes_, usage_.memory + size));
     }
     return {};
 }

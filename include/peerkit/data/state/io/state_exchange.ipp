@@ -86,7 +86,7 @@ PEERKIT_DECL asio::awaitable<result<bool>> state_exchange::compare() {
     copy_bytes(in.bytes(sizeof(digest)), theirs_.hash);
     if (theirs_.hash == hash) co_return false;
     if (auto const size = std::max<std::uint64_t>(theirs_.size, own_.size()); size > local_.max_bytes)
-        co_return fail_over_limit(data::data_error::state_too_large, size, local_.max_bytes);
+        co_return fail(data::data_error::state_too_large, bytes_over(local_.max_bytes, size));
     co_return true;
 }
 
