@@ -87,7 +87,7 @@ private:
     [[nodiscard]] static bool is_fresh(note const& n, time_point now) noexcept {
         return n.why && now - n.last < memory;
     }
-    [[nodiscard]] PEERKIT_DECL note& find_or_evict(ip_endpoint const& where) noexcept;
+    [[nodiscard]] PEERKIT_DECL note& find_or_evict(ip_endpoint const& where, error const& why) noexcept;
 
     std::array<note, most> notes_{};
     time_point last_report_{};

@@ -23,7 +23,7 @@ PEERKIT_DECL contact_notes::note const* contact_notes::find(ip_endpoint const& w
 
 PEERKIT_DECL void contact_notes::add(ip_endpoint const& where, error const& why, time_point now,
                                      std::uint32_t min_occurrences) noexcept {
-    note& n = find_or_evict(where);
+    note& n = find_or_evict(where, why);
     if (n.where.port == 0) {
         n.where = where;
         if (where.port != 0) n.reported = {}; // log it again, now that the port identifies the program
@@ -42,14 +42,21 @@ PEERKIT_DECL void contact_notes::add(ip_endpoint const& where, error const& why,
     n.reported = last_report_ = now;
 }
 
-PEERKIT_DECL contact_notes::note& contact_notes::find_or_evict(ip_endpoint const& where) noexcept {
-    note* oldest = notes_.data();
+PEERKIT_DECL contact_notes::note& contact_notes::find_or_evict(ip_endpoint const& where, error const& why) noexcept {
+    note *oldest = notes_.data(), *same_port = nullptr, *same_error = nullptr;
     for (note& n : notes_) {
-        // An incoming TCP connection has an ephemeral port, recorded as 0, which matches any port.
-        bool const same_port = n.where.port == where.port || n.where.port == 0 || where.port == 0;
-        if (n.why && n.where.address == where.address && same_port) return n;
         if (!n.why ? oldest->why.has_value() : oldest->why && n.last < oldest->last) oldest = &n;
+        if (!n.why || n.where.address != where.address) continue;
+        // An incoming TCP connection has an ephemeral port, recorded as 0. A host may run several nodes, so only the
+        // error can tell which of them it came from.
+        if (where.port != 0 && n.where.port == where.port)
+            same_port = &n;
+        else if ((where.port == 0 || n.where.port == 0) && *n.why == why)
+            same_error = &n;
     }
+    if (same_port != nullptr && same_error != nullptr) *same_error = {}; // one node, which now has another problem
+    if (same_port != nullptr) return *same_port;
+    if (same_error != nullptr) return *same_error;
     *oldest = {};
     return *oldest;
 }

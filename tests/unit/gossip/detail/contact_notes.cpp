@@ -160,6 +160,27 @@ TEST_CASE("an address that was reported without its port is reported again as so
     CHECK(notes.find(where, now)->times == 4);
 }
 
+TEST_CASE("nodes on one host keep their own errors, although their TCP connections have no port") {
+    contact_notes notes;
+    ip_address const host = ip_address::v4(192, 0, 2, 1);
+    time_point const now{1h};
+    auto const connect = [&](std::uint16_t port, contact_error why) {
+        notes.add({host, 0}, why, now);
+        notes.add({host, port}, why, now);
+    };
+    auto const error_at = [&](std::uint16_t port) {
+        auto const* const note = notes.find({host, port}, now);
+        return note == nullptr ? std::nullopt : note->why;
+    };
+    connect(9001, contact_error::other_network_key);
+    connect(9002, contact_error::other_network_name);
+    CHECK(error_at(9001) == error{contact_error::other_network_key});
+    CHECK(error_at(9002) == error{contact_error::other_network_name});
+    connect(9001, contact_error::other_is_open);
+    CHECK(error_at(9001) == error{contact_error::other_is_open});
+    CHECK_FALSE(error_at(0));
+}
+
 TEST_CASE("an address is reported only after the minimum number of failures") {
     contact_notes notes;
     for (int i = 1; i <= 3; ++i) {
