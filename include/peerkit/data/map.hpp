@@ -133,6 +133,8 @@ struct map_overview {
     /// handed off. False after `prepare_restart`.
     bool has_sole_copy = false;
     std::size_t successors = 0; ///< other nodes that can take over its data
+    /// Replicated map: the participants that are dead. Partitioned map: see `replication_status::absent`.
+    std::vector<node_id> absent{};
 };
 
 /// The redundancy of a partitioned map, as one node sees it. A map has 1,024 partitions.

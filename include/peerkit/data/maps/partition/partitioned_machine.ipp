@@ -260,6 +260,7 @@ PEERKIT_DECL map_overview partitioned_machine::overview() const {
     for (storage_node const& holder : placement_.storage_nodes()) now.nodes.push_back(holder.id);
     replication_status const state = replication();
     now.successors = state.successors;
+    now.absent = state.absent;
     bool const has_only_replica = state.replicas == 0 || (state.replicas == 1 && announcement_.weight != 0);
     now.has_sole_copy =
         !announcement_.is_restarting && (state.sole_copies != 0 || (has_only_replica && store_.has_values()));

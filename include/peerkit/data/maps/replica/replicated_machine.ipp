@@ -188,6 +188,9 @@ PEERKIT_DECL map_status replicated_machine::status() const {
 PEERKIT_DECL map_overview replicated_machine::overview() const {
     map_overview now{store_.max_size()};
     for (auto const& [id, token] : presence_.participant_tokens()) now.nodes.push_back(id);
+    for (auto const& [id, participant] : group_.members()) {
+        if (!participant.may_be_alive()) now.absent.push_back(id);
+    }
     now.successors = now.nodes.size() - 1;
     // A successor that stops while this node leaves has to find one of its own.
     now.has_sole_copy =

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -100,4 +101,18 @@ TEST_CASE("a member outside the allow list can neither read nor write") {
     c.run_for(30s);
     CHECK(c.map(0).list("") == tests::listing{{"0", ""}, {"1", ""}});
     CHECK(c.map(2).list("") == tests::listing{{"2", ""}});
+}
+
+TEST_CASE("the overview names a dead replica until it returns") {
+    tests::replicated_cluster c{3};
+    REQUIRE(c.eventually([&] { return c.map(0).overview().nodes.size() == 3; }));
+    CHECK(c.map(0).overview().absent.empty());
+    auto const replicas = c.map(0).overview().nodes;
+    REQUIRE(c.crash(2));
+    REQUIRE(c.eventually([&] { return c.map(0).overview().absent.size() == 1; }));
+    auto const overview = c.map(0).overview();
+    CHECK(std::ranges::count(replicas, overview.absent.front()) == 1);
+    CHECK(std::ranges::count(overview.nodes, overview.absent.front()) == 0);
+    REQUIRE(c.restart(2));
+    CHECK(c.eventually([&] { return c.map(0).overview().absent.empty(); }));
 }
