@@ -175,6 +175,11 @@ paths:
     get:
       operationId: getHistory
       summary: Statistics for the last hour
+      parameters:
+        - name: last
+          in: query
+          description: Only this many of the newest samples
+          schema: { type: integer, format: int64, minimum: 1 }
       responses:
         "200":
           description: Success
@@ -207,6 +212,10 @@ paths:
       operationId: streamEvents
       summary: Stream events, messages, log lines and samples
       parameters:
+        - name: poll
+          in: query
+          description: End the response after the past events, instead of waiting for new ones.
+          schema: { type: boolean }
         - name: Last-Event-ID
           in: header
           description: Resume after this event. A `lagged` event reports any that are no longer available.
@@ -845,6 +854,9 @@ components:
         state: { $ref: "#/components/schemas/MemberState" }
         self: { type: boolean }
         in_state_s: { type: integer, format: int64 }
+        at_least:
+          description: The member already had this state when the node learnt of it, so `in_state_s` is a lower bound.
+          type: boolean
         incarnation: { type: integer, format: int64 }
         endpoint: { type: string }
         revoked: { type: boolean }
@@ -939,6 +951,9 @@ components:
         health: { $ref: "#/components/schemas/ServiceHealth" }
         reason: { type: string }
         since_s: { type: integer, format: int64 }
+        at_least:
+          description: The node did not see the health change, so `since_s` is a lower bound.
+          type: boolean
         usable: { type: boolean }
         info: { type: string }
     Changes:
@@ -1038,6 +1053,10 @@ components:
         max_bytes: { type: integer, format: int64 }
         holders: { type: integer, format: int64 }
         nodes: { type: array, items: { $ref: "#/components/schemas/NodeId" } }
+        absent:
+          description: The dead replicas of a replicated map, or `replication.absent` of a partitioned one.
+          type: array
+          items: { $ref: "#/components/schemas/NodeId" }
         lag: { type: integer, format: int64 }
         ready: { type: boolean }
         trouble: { type: string }

@@ -58,11 +58,25 @@ TEST_CASE("an explanation says everything it knows") {
                                "  3.2 s ago: suspected\n");
 }
 
+TEST_CASE("an explanation gives a lower bound unless the node saw the state change") {
+    explanation e = sample();
+    auto const says = [&](char const* text) { return to_text(e).find(text) != std::string::npos; };
+    e.state = membership::member_state::alive;
+    CHECK(says("has been alive for at least 3.2 s"));
+    e.changes.push_back({3200ms, gossip::event_kind::member_refuted});
+    CHECK(says("has been alive for 3.2 s"));
+    e.state = membership::member_state::dead;
+    CHECK(says("has been dead for 3.2 s"));
+    e.reported = false;
+    CHECK(says("has been dead for at least 3.2 s"));
+}
+
 TEST_CASE("an explanation is silent about what is not known") {
     explanation e;
     e.name = "x";
-    CHECK(to_text(e) == "x (0000000000000000) has been alive for 0 us, incarnation 0, known only from other members\n"
-                        "  never heard from directly\n");
+    CHECK(to_text(e) ==
+          "x (0000000000000000) has been alive for at least 0 us, incarnation 0, known only from other members\n"
+          "  never heard from directly\n");
     e.is_self = true;
     CHECK(to_text(e) == "x (0000000000000000) has been alive for 0 us, incarnation 0, this node itself\n");
 }

@@ -13,6 +13,7 @@
 #include <asio/write.hpp>
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <optional>
@@ -88,6 +89,41 @@ TEST_CASE("an event reaches the clients that follow, with the member that it is 
     CHECK(follower.has(R"("member":{"name":"b",)"));
     s.b->stop();
     CHECK(eventually(s.loop, [&] { return follower.has(R"("event":"dead","name":"b")"); }));
+}
+
+TEST_CASE("a poll ends after the events that the client has not seen") {
+    served s;
+    s.join();
+    REQUIRE(eventually(s.loop, [&] { return has(s.ask("GET /events?poll=yes"), R"("event":"up","name":"b")"); }));
+    std::string const all = s.ask("GET /events?poll=yes");
+    std::size_t const id = all.rfind("\nid: ") + 5;
+    reader next{s.loop, s.api->port(),
+                "GET /events?poll=yes HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nLast-Event-ID: " +
+                    all.substr(id, all.find('\n', id) - id) + "\r\n\r\n"};
+    REQUIRE(eventually(s.loop, [&] { return next.ended; }));
+    CHECK(next.has(" 200 "));
+    CHECK_FALSE(next.has(R"("event":"up")"));
+}
+
+TEST_CASE("the history can be limited to its last samples") {
+    served s;
+    auto const samples = [&](std::string const& target) { return std::ranges::count(s.ask("GET " + target), '{') - 1; };
+    REQUIRE(eventually(s.loop, [&] { return samples("/history?last=9") == 2; }));
+    CHECK(samples("/history?last=1") == 1);
+    CHECK(has(s.ask("GET /history?last=0"), " 400 "));
+}
+
+TEST_CASE("a member's time in its state is a lower bound until the node sees the state change") {
+    served s;
+    REQUIRE(s.b->edit([](peerkit::description& self) { self.services = {{"sql", 5432}}; }));
+    s.join();
+    CHECK_FALSE(has(s.ask("GET /members?name=a"), "at_least"));
+    for (std::string const target : {"/members?name=b", "/services", "/changes", "/health"})
+        CHECK(has(s.ask("GET " + target), R"("at_least":true)"));
+    s.b->stop();
+    REQUIRE(eventually(s.loop, [&] { return s.a->count(member_state::dead) == 1; }));
+    for (std::string const target : {"/members?departed=yes", "/services", "/changes", "/health"})
+        CHECK(eventually(s.loop, [&] { return !has(s.ask("GET " + target), "at_least"); }));
 }
 
 TEST_CASE("everything that reads answers in its own format") {

@@ -2,6 +2,8 @@
 // Members, and who has answered, as a node reports them.
 #include "answers.hpp"
 
+#include "printing.hpp"
+
 #include <node/common/exit_codes.hpp>
 
 #include <peerkit/core/endpoint.hpp>
@@ -36,6 +38,10 @@ std::vector<element> list_in(element const& object, std::string_view key) {
     simdjson::dom::array found;
     if (object[key].get(found) == simdjson::SUCCESS) all.assign(found.begin(), found.end());
     return all;
+}
+
+std::string age_of(element const& object, std::string_view key) {
+    return (field_of<bool>(object, "at_least") ? "at least " : "") + age_text(number_of(object, key));
 }
 
 std::vector<std::string> texts_in(element const& object, std::string_view key) {

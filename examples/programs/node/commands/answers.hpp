@@ -37,6 +37,9 @@ std::vector<simdjson::dom::element> list_in(simdjson::dom::element const& object
 /// The same for a list of texts.
 std::vector<std::string> texts_in(simdjson::dom::element const& object, std::string_view key);
 
+/// The time behind `key` of a member or service: "5 min", or "at least 5 min" if the node did not see it begin.
+std::string age_of(simdjson::dom::element const& object, std::string_view key);
+
 /// The labels of a member.
 std::vector<peerkit::label> labels_in(simdjson::dom::element const& member);
 

@@ -156,8 +156,8 @@ int print_services(member_request const& which) {
     for (element const& one : said.list("services")) {
         std::string health = text_of(one, "health");
         if (health == "unknown") health = field_of<bool>(one, "usable") ? "unchecked" : "failing";
-        rows.push_back({text_of(one, "name"), text_of(one, "member"), address_of(one), health,
-                        age_text(number_of(one, "since_s")), text_of(one, "reason")});
+        rows.push_back({text_of(one, "name"), text_of(one, "member"), address_of(one), health, age_of(one, "since_s"),
+                        text_of(one, "reason")});
     }
     if (which.nearest == 0) {
         std::sort(rows.begin() + 1, rows.end());

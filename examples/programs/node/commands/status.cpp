@@ -67,7 +67,7 @@ std::vector<std::string> dead_members(api_target const& api) {
     node_answer const dead{api, "/members", {{"state", "dead"}}};
     for (element const& m : dead.list("members")) {
         lines.push_back(text_of(m, "name") + " at " + text_of(m, "endpoint") + " has been dead for " +
-                        age_text(number_of(m, "in_state_s")));
+                        age_of(m, "in_state_s"));
     }
     return lines;
 }
@@ -98,7 +98,7 @@ std::vector<std::string> failing_services(api_target const& api) {
         char const* const is = health == "critical"  ? " has been critical for "
                                : health == "warning" ? " has had a warning for "
                                                      : " has failed its checks for ";
-        lines.push_back(text_of(s, "name") + " on " + text_of(s, "member") + is + age_text(number_of(s, "since_s")) +
+        lines.push_back(text_of(s, "name") + " on " + text_of(s, "member") + is + age_of(s, "since_s") +
                         (reason.empty() ? "" : ": " + reason));
     }
     return lines;

@@ -5,6 +5,8 @@
 
 #include <peerkit/gossip/explanation.hpp>
 
+#include <algorithm>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
@@ -54,7 +56,10 @@ PEERKIT_DECL std::string path_line(explanation const& e) {
 
 PEERKIT_DECL std::string to_text(explanation const& e) {
     using detail::short_duration;
-    std::string const age = short_duration(e.in_state);
+    // Without a change of state to go by, this node knows only when it learnt of the member.
+    bool const has_refuted = std::ranges::count(e.changes, event_kind::member_refuted, &explanation::change::kind) != 0;
+    bool const is_exact = e.is_self || (e.state == membership::member_state::alive ? has_refuted : e.reported);
+    std::string const age = (is_exact ? "" : "at least ") + short_duration(e.in_state);
     std::string text = e.name + " (" + to_string(e.id.short_id()) + ") ";
     if (e.revoked)
         text += "was revoked " + age + " ago, so no member admits this identity again";

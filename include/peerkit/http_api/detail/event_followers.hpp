@@ -40,7 +40,9 @@ public:
     /// no longer kept, or if `last_seen` is not an id of this run.
     /// @param hidden why the client does not get the events for `event_audience::readers`, as data of the event
     /// `hidden`; empty: it gets them
-    PEERKIT_DECL void add(http_responder to, std::string_view last_seen, std::string_view hidden = {});
+    /// @param polls ends the response after the kept events, so that the client does not count as a follower
+    PEERKIT_DECL void add(http_responder to, std::string_view last_seen, std::string_view hidden = {},
+                          bool polls = false);
     /// Sends an event, and keeps it for clients that come later.
     /// @param data one line
     PEERKIT_DECL void publish(std::string_view kind, std::string_view data, event_audience to);

@@ -11,9 +11,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-PEERKIT_DECL void event_followers::add(http_responder to, std::string_view last_seen, std::string_view hidden) {
+PEERKIT_DECL void event_followers::add(http_responder to, std::string_view last_seen, std::string_view hidden,
+                                       bool polls) {
     std::erase_if(open_, [](follower const& one) { return !one.stream.open(); });
-    if (open_.size() >= most_) { // a stream that ends at once, which closes the connection
+    if (!polls && open_.size() >= most_) { // a stream that ends at once, which closes the connection
         (void)to.stream(
             api_error(503, "too many event streams (the limit is " + std::to_string(most_) + "); close one"));
         return;
@@ -29,7 +30,9 @@ PEERKIT_DECL void event_followers::add(http_responder to, std::string_view last_
             missed.push_back(one.text);
     }
     http_response head{200, "text/event-stream", {{"Cache-Control", "no-store"}}, std::move(begin)};
-    open_.push_back({to.stream(std::move(head), std::move(missed)), hidden.empty()});
+    if (polls && missed.empty()) return to(std::move(head)); // unlike a stream, this keeps the connection open
+    http_stream stream = to.stream(std::move(head), std::move(missed));
+    if (!polls) open_.push_back({std::move(stream), hidden.empty()});
 }
 
 PEERKIT_DECL void event_followers::publish(std::string_view kind, std::string_view data, event_audience to) {

@@ -55,6 +55,13 @@ public:
     /// Returns when a member's service got its present health, as far as this object has observed it.
     [[nodiscard]] PEERKIT_DECL time_point health_since(gossip::member_view const& member,
                                                        std::string_view service) const;
+    /// Returns false if the service already had its health when it was first observed or checked, so that
+    /// `health_since` understates its age.
+    [[nodiscard]] PEERKIT_DECL bool saw_health_change(gossip::member_view const& member,
+                                                      std::string_view service) const;
+    /// Returns false if another member already had its state when it was first observed, so that `member_view::since`
+    /// understates its age.
+    [[nodiscard]] PEERKIT_DECL bool saw_state_change(gossip::member_view const& member) const;
 
 private:
     struct observed {
@@ -62,9 +69,14 @@ private:
         gossip::impairment impairment{};
         time_point first_since{}; ///< `member_view::since` when the member was first observed
     };
+    struct health_change {
+        std::string service;
+        time_point since{};
+        bool is_first_result = false; ///< of a check, which says nothing about the time before it
+    };
     struct health_times {
         time_point unchanged_since{};
-        std::vector<std::pair<std::string, time_point>> changes{}; ///< of the other services
+        std::vector<health_change> changes{}; ///< of the other services
     };
 
     struct naming {

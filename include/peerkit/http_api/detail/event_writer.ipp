@@ -170,11 +170,17 @@ PEERKIT_DECL void event_writer::observe(gossip::member_view const& member, time_
     auto const had = wire::record_view::trusted(before.bytes()).services();
     health_times times{known.first_since};
     for (wire::service_view const& service : member.record().services()) {
-        bool const is_same = std::any_of(had.begin(), had.end(), [&](wire::service_view const& was) {
-            return was.name == service.name && was.health == service.health;
-        });
+        auto const had_health = [&](service_health health) {
+            return std::any_of(had.begin(), had.end(), [&](wire::service_view const& was) {
+                return was.name == service.name && was.health == health;
+            });
+        };
+        bool const is_same = had_health(service.health);
         time_point const since = is_same ? health_since(member, service.name) : now;
-        if (since != times.unchanged_since) times.changes.emplace_back(service.name, since);
+        if (since == times.unchanged_since) continue;
+        times.changes.push_back(
+            {std::string{service.name}, since,
+             is_same ? !saw_health_change(member, service.name) : had_health(service_health::unknown)});
     }
     if (!times.changes.empty()) health_[member.short_id()] = std::move(times);
 }
@@ -182,10 +188,23 @@ PEERKIT_DECL void event_writer::observe(gossip::member_view const& member, time_
 PEERKIT_DECL time_point event_writer::health_since(gossip::member_view const& member, std::string_view service) const {
     auto const known = health_.find(member.short_id());
     if (known == health_.end()) return member.since();
-    for (auto const& [name, since] : known->second.changes) {
-        if (name == service) return since;
+    for (health_change const& change : known->second.changes) {
+        if (change.service == service) return change.since;
     }
     return known->second.unchanged_since;
+}
+
+PEERKIT_DECL bool event_writer::saw_health_change(gossip::member_view const& member, std::string_view service) const {
+    auto const known = health_.find(member.short_id());
+    return known != health_.end() && std::ranges::any_of(known->second.changes, [&](health_change const& change) {
+               return change.service == service && !change.is_first_result;
+           });
+}
+
+PEERKIT_DECL bool event_writer::saw_state_change(gossip::member_view const& member) const {
+    if (member.is_self()) return true;
+    auto const known = health_.find(member.short_id()); // `keep_ages` adds each member whose state has changed
+    return known != health_.end() && known->second.unchanged_since != member.since();
 }
 
 PEERKIT_DECL void event_writer::remember(node_id const& id, std::string name) {

@@ -41,7 +41,8 @@ PEERKIT_DECL std::string member_lists::former_name(short_id revoked) const {
 PEERKIT_DECL void member_lists::write_member(json_writer& out, gossip::member_view const& member) const {
     reserve_if_long(out, cluster_);
     bool const is_revoked = member.incarnation() == limits::last_incarnation;
-    write_json(out, member, now_, is_revoked ? former_name(member.short_id()) : std::string{});
+    write_json(out, member, now_, !events_.saw_state_change(member),
+               is_revoked ? former_name(member.short_id()) : std::string{});
 }
 
 PEERKIT_DECL std::string member_lists::members(member_choice const& choice) const {
@@ -83,6 +84,8 @@ PEERKIT_DECL void member_lists::write_service(json_writer& out, gossip::member_v
     out.field("port", offered.port).field("health", to_string(is_gone ? service_health::critical : offered.health));
     if (!reason.empty()) out.field("reason", reason);
     out.field("since_s", std::chrono::duration_cast<std::chrono::seconds>(now_ - since).count());
+    if (!(is_gone ? events_.saw_state_change(member) : events_.saw_health_change(member, offered.name)))
+        out.field("at_least", true);
     out.field("usable", usable).field("info", offered.info).close('}');
 }
 

@@ -147,16 +147,22 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             api_parameters::own);
         on("GET", "/changes", [this](api_call const& call) { return changes(call); }, api_parameters::own);
         on("GET", "/probes", [this](api_call const& call) { return probes(call); }, api_parameters::own);
-        on("GET", "/history", [this](api_call const&) { return json(history()); });
-        routes.add("GET", "/events", [this](api_call const& call, http_responder to) {
-            std::string hidden;
-            if (auto const no = routes.refuse_reading(call)) {
-                if (no->status == 401) return to(api_error(no->status, no->why));
-                json_writer out;
-                hidden = std::move(out.open('{').field("time", wall_time()).field("text", no->why).close('}')).text();
-            }
-            followers.add(std::move(to), call.request.header("last-event-id"), hidden);
-        });
+        on("GET", "/history", [this](api_call const& call) { return history(call); }, api_parameters::own);
+        routes.add(
+            "GET", "/events", [this](api_call const& call, http_responder to) { send_events(call, std::move(to)); },
+            api_parameters::own);
+    }
+    void send_events(api_call const& call, http_responder to) {
+        parameter_reader from{call.target};
+        bool const polls = from.flag("poll");
+        if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+        std::string hidden;
+        if (auto const no = routes.refuse_reading(call)) {
+            if (no->status == 401) return to(api_error(no->status, no->why));
+            json_writer out;
+            hidden = std::move(out.open('{').field("time", wall_time()).field("text", no->why).close('}')).text();
+        }
+        followers.add(std::move(to), call.request.header("last-event-id"), hidden, polls);
     }
     /// Calls `removal` for the member whose id ends the path.
     [[nodiscard]] http_response remove(api_call const& call, result<void> (node_base::*removal)(node_id const&)) const {
@@ -208,6 +214,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     [[nodiscard]] node_health health(health_detail wanted) const {
         node_health now = health_of(node(), wanted);
         now.uptime = std::chrono::duration_cast<std::chrono::seconds>(clock::now() - started);
+        now.saw_state_change = [this](gossip::member_view const& member) { return events.saw_state_change(member); };
         held.add_health(now);
         if (complete) complete(now);
         return now;
@@ -281,11 +288,14 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         }
         return std::move(out.close(']').close('}')).text();
     }
-    [[nodiscard]] std::string history() const {
+    [[nodiscard]] http_response history(api_call const& call) const {
+        parameter_reader from{call.target};
+        auto const wanted = std::min<std::uint64_t>(from.number("last", 1).value_or(most_samples), samples.size());
+        if (auto const fault = from.finish()) return api_error(400, fault->why);
         json_writer out;
         out.open('{').field("every_s", sample_every.count()).key("samples").open('[');
-        for (std::string const& one : samples) out.raw(one);
-        return std::move(out.close(']').close('}')).text();
+        for (auto at = samples.end() - static_cast<std::ptrdiff_t>(wanted); at != samples.end(); ++at) out.raw(*at);
+        return json(std::move(out.close(']').close('}')).text());
     }
     void query(api_call call, http_responder to) const {
         parameter_reader from{call.target};
@@ -321,7 +331,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         out.field("text", events.text(what));
         if (what.subject) {
             gossip::member_snapshot const cluster = node().current_snapshot(gossip::snapshot_scope::links);
-            if (auto const member = cluster.find(what.subject)) write_json(out.key("member"), *member, node().now());
+            if (auto const member = cluster.find(what.subject))
+                write_json(out.key("member"), *member, node().now(), !events.saw_state_change(*member));
         }
         bool const of_entry =
             what.kind == gossip::event_kind::entry_changed || what.kind == gossip::event_kind::entry_erased;

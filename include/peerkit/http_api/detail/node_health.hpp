@@ -13,6 +13,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -56,6 +57,8 @@ struct node_health {
     /// Set only while no other member is alive: the reasons that `troubles` does not cover. See `findings_besides`.
     std::optional<std::vector<std::string>> alone{};
     unsigned load_factor = 1; ///< see `node_base::load_factor`
+    /// Tells whether a member's time in its state is exact or a lower bound. If it is empty, none is marked as a bound.
+    std::function<bool(gossip::member_view const&)> saw_state_change{};
 };
 
 /// Returns the report's findings, without the candidates that one of the `troubles` is about. The list is empty only if

@@ -33,10 +33,17 @@ inline void write_texts(json_writer& out, std::string_view name, std::vector<std
 inline void write_lists(json_writer& out, node_health const& health) {
     out.reserve(health.members.size() * typical_member_json_bytes);
     out.key("members").open('[');
-    health.members.for_each({.departed = true},
-                            [&](gossip::member_view const& member) { write_json(out, member, health.taken_at); });
+    health.members.for_each({.departed = true}, [&](gossip::member_view const& member) {
+        write_json(out, member, health.taken_at, health.saw_state_change && !health.saw_state_change(member));
+    });
     out.close(']').key("candidates").open('[');
     for (candidate_info const& candidate : health.candidates) write_json(out, candidate);
+    out.close(']');
+}
+
+inline void write_ids(json_writer& out, std::string_view name, std::vector<node_id> const& ids) {
+    out.key(name).open('[');
+    for (node_id const& id : ids) out.hex(id.bytes);
     out.close(']');
 }
 
@@ -48,16 +55,16 @@ inline void write_replication(json_writer& out, data::replication_status const& 
         .field("synced", now.is_synced);
     out.field("draining", now.is_draining).field("incoming", now.incoming).field("outgoing", now.outgoing);
     out.field("sole_copies", now.sole_copies).field("unavailable", now.unavailable);
-    out.field("under_replicated", now.under_replicated).field("lost", now.lost).key("absent").open('[');
-    for (node_id const& id : now.absent) out.value(id.to_string());
-    out.close(']').close('}');
+    out.field("under_replicated", now.under_replicated).field("lost", now.lost);
+    write_ids(out, "absent", now.absent);
+    out.close('}');
 }
 
 inline void write_overview(json_writer& out, data::map_overview const& now) {
     if (!now.stop_risk.empty()) out.field("stop_risk", now.stop_risk);
-    out.field("max_bytes", now.max_bytes).key("nodes").open('[');
-    for (node_id const& id : now.nodes) out.value(id.to_string());
-    out.close(']');
+    out.field("max_bytes", now.max_bytes);
+    write_ids(out, "nodes", now.nodes);
+    write_ids(out, "absent", now.absent);
 }
 
 inline void write_maps(json_writer& out, node_health const& health) {

@@ -23,9 +23,10 @@ inline constexpr std::size_t typical_member_json_bytes = 600;
 /// Writes a member of a `gossip::member_snapshot` as a JSON object:
 /// `{"name":"a","id":"..","state":"alive","self":true,..}`.
 /// @param now on the node's clock
+/// @param at_least the member may have been in its state for longer than this node knows
 /// @param name replaces the member's own, unless it is empty
 [[gnu::flatten]] PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& member, time_point now,
-                                              std::string_view name = {});
+                                              bool at_least = false, std::string_view name = {});
 /// Writes a candidate as a JSON object.
 PEERKIT_DECL void write_json(json_writer& out, candidate_info const& candidate);
 /// Writes an entry as a JSON object. A value that is not UTF-8 also appears as `value_base64`.

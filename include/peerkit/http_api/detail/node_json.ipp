@@ -31,12 +31,14 @@ inline void write_path(json_writer& out, gossip::member_path const& path) {
 
 } // namespace detail
 
-PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& m, time_point now, std::string_view name) {
+PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& m, time_point now, bool at_least,
+                             std::string_view name) {
     wire::record_view const record = m.record();
     ip_endpoint const reached_at = m.endpoint();
     out.open('{').field("name", name.empty() ? record.name() : name).key("id").hex(record.id().bytes);
     out.field("state", membership::to_string(m.state())).field("self", m.is_self());
     out.field("in_state_s", std::chrono::duration_cast<std::chrono::seconds>(now - m.since()).count());
+    if (at_least) out.field("at_least", true);
     out.field("incarnation", record.incarnation()).field("endpoint", reached_at);
     if (record.incarnation() == limits::last_incarnation) out.field("revoked", true);
     if (auto const reason = m.impairment(); reason != gossip::impairment::none)

@@ -133,6 +133,29 @@ TEST_CASE("the age of a service's health begins again when the health changes, a
     CHECK(writer.health_since(member, "dns") == start + 2s);
 }
 
+TEST_CASE("a state or health counts as seen to change only if an earlier one was observed") {
+    using enum peerkit::service_health;
+    event_writer writer;
+    peerkit::description about{.name = "db1"};
+    about.services = {{"sql", 5432, "", critical}, {"web", 80, "", passing}, {"dns", 53, "", unknown}};
+    auto row = api_test::row_of(about, id_of(1));
+    peerkit::gossip::member_view const member{row};
+    CHECK_FALSE(writer.saw_state_change(member));
+    writer.observe(member, row.since);
+    about.services[1].health = about.services[2].health = critical;
+    for (peerkit::duration const later : {1s, 2s}) {
+        row = api_test::row_of(about, id_of(1));
+        writer.observe(member, row.since + later);
+        CHECK_FALSE(writer.saw_health_change(member, "sql"));
+        CHECK(writer.saw_health_change(member, "web"));
+        CHECK_FALSE(writer.saw_health_change(member, "dns"));
+        CHECK_FALSE(writer.saw_state_change(member));
+    }
+    row.since += 3s;
+    writer.observe(member, row.since);
+    CHECK(writer.saw_state_change(member));
+}
+
 TEST_CASE("a suspicion does not reset the age of a service's health") {
     three_nodes s;
     event_writer writer;
