@@ -11,9 +11,13 @@ set(longest_piece 16000) # Microsoft's compiler takes no literal of more than 16
 
 file(READ "${sources}/index.html" page)
 file(READ "${sources}/page.css" style)
-file(READ "${sources}/page.js" script)
 string(REPLACE [[<link rel="stylesheet" href="page.css">]] "<style>\n${style}</style>" page "${page}")
-string(REPLACE [[<script src="page.js"></script>]] "<script>\n${script}</script>" page "${page}")
+string(REGEX MATCHALL [[<script src="[^"]+"></script>]] script_tags "${page}")
+foreach(tag IN LISTS script_tags)
+    string(REGEX REPLACE [[.*"(.+)".*]] [[\1]] name "${tag}")
+    file(READ "${sources}/${name}" script)
+    string(REPLACE "${tag}" "<script>\n${script}</script>" page "${page}")
+endforeach()
 
 set(pieces "")
 set(count 0)

@@ -9,12 +9,13 @@ endif()
 set(only_long compose_containers dns_clients dns_forwarders map_rollouts map_upgrade mixed_faults mixed_streams
     prometheus_alerts registry_consul tailscale_real two_releases)
 # These have a long form as well.
-set(also_long cluster_examples cold_start debian_package http_backpressure http_clients key_rotation kubernetes node_page)
+set(also_long cluster_examples cold_start debian_package http_backpressure http_clients key_rotation kubernetes
+    node_page_layout)
 
 # A test has a loopback of its own, so that no other takes its ports. Where the system does not allow that, one runs at a
 # time. So do these, which use this machine's address or fetch something.
 set(in_this_network integration.registry_abuse servers.compose_containers servers.dns_clients servers.dns_forwarders
-    servers.kubernetes consul.registry_consul servers.node_page servers.tailscale_real servers.two_releases)
+    servers.kubernetes consul.registry_consul servers.node_page_layout servers.tailscale_real servers.two_releases)
 set(own_loopback sh "${CMAKE_CURRENT_SOURCE_DIR}/harness/own_loopback.sh")
 execute_process(COMMAND ${own_loopback} true RESULT_VARIABLE refused OUTPUT_QUIET ERROR_QUIET)
 

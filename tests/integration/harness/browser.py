@@ -61,6 +61,26 @@ class Browser:
     def open(self, url: str) -> None:
         self._call("/url", {"url": url})
 
+    def back(self) -> None:
+        self._call("/back", {})
+
+    def current_tab(self) -> str:
+        return str(self._call("/window", None, "GET"))
+
+    def new_tab(self) -> str:
+        """Opens an empty tab and switches to it."""
+        tab = str(self._call("/window/new", {"type": "tab"})["handle"])
+        self.switch_to(tab)
+        return tab
+
+    def switch_to(self, tab: str) -> None:
+        self._call("/window", {"handle": tab})
+
+    def close_tab(self, tab: str) -> None:
+        """Switch to another tab afterwards."""
+        self.switch_to(tab)
+        self._call("/window", None, "DELETE")
+
     def execute(self, script: str, *arguments: Any) -> Any:
         """The script finds its `arguments` under that name. If it returns a promise, this waits for the result."""
         return self._call("/execute/sync", {"script": script, "args": arguments})

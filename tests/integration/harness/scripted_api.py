@@ -4,7 +4,6 @@
 import hashlib
 import http.server
 import json
-import queue
 import threading
 import time
 import urllib.parse
@@ -44,9 +43,6 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.page, self.policy = page, policy
         self.url = f"http://127.0.0.1:{self.server_port}/"
-        self.streams: list[queue.SimpleQueue[str]] = []
-        self.lock = threading.Lock()
-        self.history_may_answer = threading.Event()
         self.reset([])
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
@@ -56,35 +52,33 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
         self.sent: dict[str, list[Json]] = {}  # the members behind each cursor
         self.bytes_sent = 0  # of JSON documents
         self.statuses: dict[str, int] = {}  # routes that answer with an error
-        self.history_may_answer.set()
-        with self.lock:
-            self.kept: list[str] = []
-            self.run = time.monotonic_ns()
-            for stream in self.streams:
-                stream.put("")
-            self.streams = []
+        self.events: list[str] = []
+        self.run = time.monotonic_ns()
 
     def close(self) -> None:
-        self.reset([])
         self.shutdown()
         self.server_close()
 
     def send(self, kind: str, data: Json) -> None:
-        """Sends a server-sent event, also to clients that connect later."""
-        with self.lock:
-            self.kept.append(f"id: {self.run}-{len(self.kept) + 1}\nevent: {kind}\ndata: {json.dumps(data)}\n\n")
-            for stream in self.streams:
-                stream.put(self.kept[-1])
+        """Adds a server-sent event."""
+        data = {"time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())} | data
+        self.events.append(f"id: {self.run}-{len(self.events) + 1}\nevent: {kind}\ndata: {json.dumps(data)}\n\n")
+
+    def events_after(self, last_id: str) -> str:
+        run, _, number = last_id.partition("-")
+        return "".join(self.events[int(number) if run == str(self.run) else 0 :])
+
+    def message(self, payload: str) -> None:
+        self.send("message", {"topic": "deploy", "from": "lab02", "payload": payload})
 
     def event(self, kind: str, name: str, text: str = "", **fields: Any) -> None:
-        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         line = f"{kind}  {name} [0123456789abcdef]  {text}"
-        self.send("event", {"time": now, "event": kind, "name": name, "text": line} | fields)
+        self.send("event", {"event": kind, "name": name, "text": line} | fields)
 
     def services(self, members: list[Json]) -> list[Json]:
         listed = []
         for one in members:
-            for offered in one["services"] if one["state"] != "left" else []:
+            for offered in one["services"] if one["state"] != "left" and "replaced_by" not in one else []:
                 entry = offered | {"member": one["name"], "id": one["id"], "state": one["state"]}
                 if one["state"] == "dead":
                     entry |= {"health": "critical", "reason": "its member is dead"}
@@ -110,8 +104,7 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
                 ring = [ring[(at + step) % len(ring)] for step in (-1, 0, 1)]
             return {"order": ring}
         if route == "history":
-            self.history_may_answer.wait()
-            return {"every_s": 5, "samples": self.samples}
+            return {"every_s": 5, "samples": self.samples[-int(parameters.get("last", 720)) :]}
         if route == "topic-stats":
             counts = {"published": int(time.monotonic() * 100), "received": 0, "lost": 12, "queued_bytes": 2000}
             return counts | {"prefixes": [counts | {"prefix": "orders/", "subscribers": 2}]}
@@ -145,13 +138,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.begin(200, "text/html; charset=utf-8")
                 self.wfile.write(api.page)
             elif route == "events":
-                stream: queue.SimpleQueue[str] = queue.SimpleQueue()
-                with api.lock:
-                    stream.put("retry: 1000\n\n" + "".join(api.kept))
-                    api.streams.append(stream)
                 self.begin(200, "text/event-stream")
-                while text := stream.get():
-                    self.wfile.write(text.encode())
+                self.wfile.write(api.events_after(self.headers.get("Last-Event-ID", "")).encode())
             else:
                 document = json.dumps(api.document(route, dict(urllib.parse.parse_qsl(query)))).encode()
                 api.bytes_sent += len(document)

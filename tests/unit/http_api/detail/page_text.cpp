@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the page that shows a cluster; tests/integration/node_page.py opens it in a browser.
+// Tests of the page that shows a cluster; tests/integration/node_page*.py open it in a browser.
 #include <peerkit/http_api/detail/page_text.hpp>
 
 #include <doctest/doctest.h>
