@@ -12,7 +12,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 // clang-format off
-inline constexpr std::array<std::string_view, 6> page_pieces{
+inline constexpr std::array<std::string_view, 7> page_pieces{
 R"page(<!doctype html>
 <html lang="en">
 <head>
@@ -211,7 +211,8 @@ main svg :is(.value, .time) { color: var(--dim); font-size: 11px; }
 .legend i:is(.dead, .received) { border-top-style: dashed; }
 .legend.marks { justify-content: center; padding: 0 16px 10px; }
 .legend .when { margin-left: auto; }
-
+)page",
+R"page(
 #log, #found { list-style: none; margin: 0; padding: 0; font-size: 13px; overflow-wrap: anywhere; }
 #log { display: grid; grid-template-columns: auto auto 1fr; gap: 6px 16px; padding: 10px 16px; }
 .newer { position: relative; }
@@ -309,8 +310,7 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
   </form>
   <section class="card" id="lone" aria-labelledby="h-lone" hidden>
     <h2 id="h-lone">Start a second node</h2>
-)page",
-R"page(    <div class="command"><code id="command"></code><button id="copy">Copy</button></div>
+    <div class="command"><code id="command"></code><button id="copy">Copy</button></div>
     <p><span id="key-file">Replace KEY_FILE with this node's network key file.</span>
       The new member appears here when it has joined.</p>
   </section>
@@ -481,7 +481,8 @@ function svgElement(tag, attributes, text = '') {
   return shape;
 }
 const svgPoint = (x, y) => x.toFixed(1) + ' ' + y.toFixed(1);
-
+)page",
+R"page(
 /** Writes only if the text differs, so that a selection survives and a screen reader does not repeat it. */
 function setText(target, text) {
   if (target.textContent !== text) target.textContent = text;
@@ -604,8 +605,7 @@ function describeService(member, announced, report, previous) {
 
 /** Applies the responses of `health` and `changes`. */
 function updateCluster(health, changes) {
-)page",
-R"page(  const reports = new Map(changes.services.map(report => [report.id + report.name, report]));
+  const reports = new Map(changes.services.map(report => [report.id + report.name, report]));
   let needsSorting = changes.complete;
   for (const member of changes.members) {
     const previous = cluster.members.get(member.id);
@@ -807,7 +807,8 @@ function labelOfPartition(dead) {
   return [...groupBy(pairs, ([label]) => label)].find(([, group]) =>
     group.length > Math.max(2, dead.length / 2) && group.every(([, member]) => member.state === 'dead'))?.[0];
 }
-
+)page",
+R"page(
 /** Sorts the members and services into the groups that the headline talks about. */
 function survey() {
   const { node, candidates } = cluster;
@@ -905,8 +906,7 @@ function assess() {
 const shellQuoted = word => (/^[\w.:=,/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 function secondNodeCommand() {
   const { node } = cluster, endpoint = cluster.members.get(node.id)?.endpoint ?? '', port = +endpoint.split(':').at(-1);
-)page",
-R"page(  const words = ['peerkit-node', '--name', node.name === 'second' ? 'third' : 'second'];
+  const words = ['peerkit-node', '--name', node.name === 'second' ? 'third' : 'second'];
   words.push('--port', String(port > 0 && port < 65535 ? port + 1 : 0), '--peers', port ? endpoint : 'HOST:PORT');
   if (node.network && node.network !== 'peerkit') words.push('--network', node.network);
   words.push(...(node.open ? ['--open-network'] : ['--network-key-file', 'KEY_FILE']));
@@ -1027,7 +1027,8 @@ function updatedRow(member) {
   setText(rtt, formatRtt(isLive(member) ? member.round_trip_us : undefined));
   return row;
 }
-
+)page",
+R"page(
 function showStateFilters() {
   for (const button of $('states').children) {
     const { state } = button.dataset, count = membersIn(state).length;
@@ -1221,8 +1222,7 @@ const eventLog = {
   hasUnknownGap: false,
 };
 const maxLineLength = 200;
-)page",
-R"page(const routineKinds = ['discovery-started', 'discovery-found', 'peer-found', 'peer-named', 'peers-recalled', 'listening',
+const routineKinds = ['discovery-started', 'discovery-found', 'peer-found', 'peer-named', 'peers-recalled', 'listening',
   'announced', 'address-observed'];
 const stateChangeKinds = ['up', 'suspected', 'refuted', 'dead', 'left', 'removed'];
 const fixedTexts = new Map([
@@ -1346,7 +1346,8 @@ const contactOutcomes = {
   untried: { status: 'not contacted', shade: 'state left' },
   answered: { status: 'answered', shade: 'state alive' },
 };
-
+)page",
+R"page(
 /** Makes a sentence of an error message. Those of the `contact` domain lack a subject: "refuses the connection". */
 function failureSentence(message) {
   const text = (message.startsWith('contact: ') ? 'It ' : '') + plainError(message);
@@ -1527,8 +1528,7 @@ function placeMembers(circle, groups, gap) {
   for (const group of groups) {
     group.members.forEach((member, index) => {
       const angle = start + (Math.floor(index / lanes) + 0.5) * step;
-)page",
-R"page(      ringPositions.set(member.id, onCircle(circle, angle, circle.radius - (index % lanes) * pitch));
+      ringPositions.set(member.id, onCircle(circle, angle, circle.radius - (index % lanes) * pitch));
     });
     group.angle = start + (columnsOf(group) * step) / 2;
     start += columnsOf(group) * step + gap;
@@ -1602,7 +1602,8 @@ function markShapes(markRadius) {
   const [cx, cy] = ringPositions.get(selectedId);
   return [...shapes, svgElement('circle', { cx, cy, r: markRadius + 3, class: 'near' })];
 }
-
+)page",
+R"page(
 const groupOfOne = member =>
   ({ members: [member], caption: [{ text: member.name, shade: member.state === 'alive' ? 'plain' : member.state }] });
 function groupsByLabel(members, key) {
