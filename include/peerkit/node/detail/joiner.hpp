@@ -64,6 +64,9 @@ public:
     [[nodiscard]] PEERKIT_DECL membership::contact_rule member_rule() const;
     /// Checks the schedule, starts the engine, and makes a discovery run due.
     [[nodiscard]] PEERKIT_DECL result<void> start(context const& node);
+    [[nodiscard]] result<void> check_options(gossip::engine_core const& engine) const {
+        return check(schedule_).and_then([&] { return engine.check_options(); });
+    }
 
     /// @name From discovery and the host
     /// @{
@@ -159,6 +162,8 @@ private:
     /// Returns the member last found at a candidate, if it is live and is not this node.
     [[nodiscard]] PEERKIT_DECL static std::optional<gossip::member_view> member_of(
         gossip::engine_core const& engine, known_candidate const& candidate) noexcept;
+    /// Whether an address is this node's own and, unless that is certain, a handshake there has reached this node.
+    [[nodiscard]] PEERKIT_DECL bool is_self(ip_endpoint const& where) const noexcept;
     /// Whether another live member announces this address.
     [[nodiscard]] PEERKIT_DECL bool is_announced(gossip::engine_core const& engine,
                                                  ip_endpoint const& where) const noexcept;
