@@ -21,14 +21,18 @@ namespace net {
 /// The size of a typical member's JSON object, rounded up, for `json_writer::reserve`.
 inline constexpr std::size_t typical_member_json_bytes = 600;
 
+/// What the API knows about a member beyond its row.
+struct member_remarks {
+    std::string name{};                             ///< replaces the member's own, unless it is empty
+    std::optional<gossip::member_view> successor{}; ///< the member that has replaced it
+    bool at_least = false;                          ///< it may have been in its state for longer than this node knows
+};
+
 /// Writes a member of a `gossip::member_snapshot` as a JSON object:
 /// `{"name":"a","id":"..","state":"alive","self":true,..}`.
 /// @param now on the node's clock
-/// @param name replaces the member's own, unless it is empty
-/// @param successor the member that has replaced it, if any
 [[gnu::flatten]] PEERKIT_DECL void write_json(json_writer& out, gossip::member_view const& member, time_point now,
-                                              std::string_view name = {},
-                                              std::optional<gossip::member_view> const& successor = {});
+                                              member_remarks const& remarks = {});
 /// Writes a candidate as a JSON object.
 PEERKIT_DECL void write_json(json_writer& out, candidate_info const& candidate);
 /// Writes an entry as a JSON object. A value that is not UTF-8 also appears as `value_base64`.
