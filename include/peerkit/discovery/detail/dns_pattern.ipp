@@ -17,9 +17,7 @@ PEERKIT_DECL result<dns_pattern> dns_pattern::create(dns_pattern_options options
                           : name_sequence::parse(options.pattern, options.numbers);
     if (!names) {
         std::string_view const field = names.error().field();
-        if (field == "step" || field == "range")
-            return detail::refuse("dns_pattern",
-                                  {discovery_error::too_large, count_over(limit, names->size()), "numbers"});
+        if (field == "step" || field == "range") return detail::refuse("dns_pattern.numbers", names.error());
         if (!in_parts) return detail::refuse("dns_pattern.pattern", names.error());
         bool const in_prefix = field == "prefix" || field == "label";
         return detail::refuse(in_prefix ? "dns_pattern.prefix" : "dns_pattern.domain", names.error());
@@ -31,7 +29,7 @@ PEERKIT_DECL result<dns_pattern> dns_pattern::create(dns_pattern_options options
     if (options.bound <= duration::zero()) return detail::refuse_option("dns_pattern", "bound");
     if (options.max_addresses == 0) return detail::refuse_option("dns_pattern", "max_addresses");
     if (std::size_t const limit = std::min(options.max_names, most_names); names->size() > limit) {
-        return detail::refuse("dns_pattern.numbers", {discovery_error::too_large, count_over(limit, names->size())});
+        return detail::refuse("dns_pattern", {discovery_error::too_large, count_over(limit, names->size()), "numbers"});
     }
     return dns_pattern{std::move(options), *names};
 }
