@@ -31,7 +31,7 @@ class CustomStrategy(unittest.TestCase):
     def test_a_file_that_is_not_there_is_told(self):
         status, found, told = self.call("/nonexistent/hosts", "db")
         self.assertEqual((status, found), (1, ""))
-        self.assertIn("cannot be used", told)
+        self.assertIn("No such file or directory", told)
 
 
 if __name__ == "__main__":

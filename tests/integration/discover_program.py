@@ -154,7 +154,7 @@ class Sources(unittest.TestCase):
                 self.assertEqual(run["status"], 1)
                 self.assertIn(sentence, run["failed"])
                 self.assertIn(notice, run["providers"][0]["notices"][0]["text"])
-        self.assertIn("cannot be used: No such file or directory (errno 2)", look("command run=/nonexistent/program")["failed"])
+        self.assertIn("failed: No such file or directory (errno 2)", look("command run=/nonexistent/program")["failed"])
 
     def test_the_tailscale_program_is_told_to_be_a_command(self):
         document = DATA / "tailscale" / "s5_running_everything.json"
@@ -171,7 +171,7 @@ class Sources(unittest.TestCase):
                 warnings = [line for line in call(strategy).stdout.splitlines() if "warning:" in line]
                 self.assertEqual(len(warnings), 1)
                 self.assertIn(named, warnings[0])
-                self.assertNotIn("cannot be used", warnings[0])
+                self.assertNotIn("I/O operation", warnings[0])
 
     def test_a_tailscale_document(self):
         document = DATA / "tailscale" / "s5_running_everything.json"
@@ -195,7 +195,7 @@ class Sources(unittest.TestCase):
 
         with Watching(f"file path={path}") as program:
             gone = program.next()
-            self.assertIn("cannot be used: No such file or directory (errno 2)", gone["failed"])
+            self.assertIn("failed: No such file or directory (errno 2)", gone["failed"])
             self.assertEqual(gone["watching"], [str(path)])
             write("# site A\n192.0.2.1 zone=a\n")
             self.assertEqual(addresses(program.next()), ["192.0.2.1:9000"])
@@ -275,7 +275,7 @@ class Lists(unittest.TestCase):
     def test_first_of_says_who_was_asked(self):
         run = look("first_of(file path=/nonexistent/peers, none, static peers=192.0.2.1, environment)")
         self.assertEqual([one["asked"] for one in run["providers"]], [1, 1, 1, 0])
-        self.assertIn("cannot be used", run["providers"][0]["failed"])
+        self.assertIn("No such file or directory", run["providers"][0]["failed"])
         self.assertEqual(run["providers"][1]["found"], [])
         self.assertEqual(addresses(run), ["192.0.2.1:9000"])
         self.assertEqual(run["watching"], ["/nonexistent/peers"])

@@ -4,7 +4,8 @@
 #include "support.hpp"
 
 #include <peerkit/crypto/network_key.hpp>
-#include <peerkit/discovery/make_strategy.hpp>
+#include <peerkit/io/interfaces.hpp>
+#include <peerkit/registry/make_strategy.hpp>
 #include <peerkit/simnet/cluster.hpp>
 
 #include <doctest/doctest.h>
@@ -28,7 +29,7 @@ public:
         for (node_index i = 0; i < environment_.machines.size(); ++i) {
             cluster_.run_for(environment_.machines[i].starts_after);
             cluster_.deploy(1, [this](auto& node, node_index index) { return keep_log(node, index); }, options());
-            REQUIRE(cluster_.add_interface(i, {lan_address(i), 24}));
+            REQUIRE(cluster_.add_interface(i, environment_.lan_interface(i)));
             REQUIRE(cluster_.add_interface(i, {tailnet_address(i), 10}));
             REQUIRE(cluster_.add_interface(i, {v6_address(i), 64}));
             if (i == environment_.floating_from) REQUIRE(cluster_.add_interface(i, {floating_address, 24}));
@@ -70,12 +71,23 @@ public:
         return {};
     }
 
+    /// Checks that every member is listed at an address that leads to its machine.
+    void check_addresses(node_index i) const {
+        for (node_index peer = 0; peer < cluster_.size(); ++peer) {
+            if (peer == i || !sees(i, peer)) continue;
+            ip_address const listed = cluster_[i].find(cluster_[peer].id())->endpoint.address;
+            INFO("machine ", i, " lists ", peer, " at ", listed.to_string());
+            CHECK(machine_at(listed) == peer);
+        }
+    }
+
     /// Checks that the report of a lone node has the true outcome of each source and address.
     void check_explanation(node_index i) const {
         using enum peerkit::discovery::attempt::outcome_kind;
         auto const report = cluster_[i].explain_discovery();
         std::string sentences;
         for (auto const& finding : report.findings()) sentences += finding.message() + '\n';
+        for (std::string const& warning : report.warnings) sentences += warning + '\n';
         INFO("machine ", i, " says:\n", sentences);
         auto const says = [&](std::string const& words) { return sentences.find(words) != sentences.npos; };
 
@@ -94,6 +106,7 @@ public:
             }
             if (part.is_down) {
                 CHECK(says(std::string{part.name()} + " failed: "));
+                if (part.type == source::kind::consul) CHECK(says(part.explanation()));
                 continue;
             }
             for (entry const& line : part.entries) {
@@ -138,29 +151,41 @@ private:
             config.key = peerkit::crypto::network_key::parse(key).value();
             config.identity_file = "node.key";
             config.tunables.tombstone_time = environment_.tombstone_time;
-            config.discovery = peerkit::discovery::make_strategy(host.strategy(), {.seed = i + 1});
-            if (!host.announces_all) return;
-            for (ip_address const& address : {cluster_.endpoint_of(i).address, lan_address(i), v6_address(i)})
-                config.self.addresses.push_back({address});
+            config.discovery = peerkit::registry::make_strategy(host.strategy(), {.seed = i + 1});
+            config.self.addresses = advertised(i);
         };
         auto services = [this](peerkit::discovery::effect const& request, node_index i) {
             std::optional<peerkit::sim::effect_reply> reply;
             for (source const& part : environment_.machines[i].sources) {
-                if (auto outcome = part.answer(request)) reply = {std::move(*outcome), part.delay};
+                if (auto outcome = part.answer(request)) reply = {std::move(*outcome), part.delay_of(request)};
             }
             return reply;
         };
         return {configure, services};
     }
 
+    [[nodiscard]] std::vector<peerkit::typed_address> advertised(node_index i) const {
+        ip_address const lan = environment_.lan_address(i);
+        std::vector<peerkit::typed_address> addresses{{cluster_.endpoint_of(i).address}};
+        if (environment_.has_pods()) {
+            addresses = peerkit::net::choose_addresses({{ip_address::v4(127, 0, 0, 1), "lo"}, {lan, "eth0"}});
+        } else if (environment_.machines[i].announces_all) {
+            addresses.insert(addresses.end(), {{lan}, {v6_address(i)}});
+        }
+        if (environment_.forwards_floating) addresses.push_back({floating_address});
+        return addresses;
+    }
+
     /// Returns the machine that is now at the address that a working source lists.
     [[nodiscard]] node_index reached_at(source const& part, entry const& line) const {
-        if (part.is_down || part.peer_port != port) return nobody;
-        if (line.address == floating_address) return environment_.floating_to;
+        return part.is_down || part.peer_port != port ? nobody : machine_at(line.address);
+    }
+    [[nodiscard]] node_index machine_at(ip_address const& address) const {
+        if (address == floating_address) return environment_.floating_to;
         for (node_index i = 0; i < cluster_.size(); ++i) {
             for (ip_address const& own :
-                 {cluster_.endpoint_of(i).address, lan_address(i), tailnet_address(i), v6_address(i)}) {
-                if (own == line.address) return i;
+                 {cluster_.endpoint_of(i).address, environment_.lan_address(i), tailnet_address(i), v6_address(i)}) {
+                if (own == address) return i;
             }
         }
         return nobody;
@@ -183,7 +208,8 @@ environment pair() {
     environment plain{0};
     plain.machines = {{.name = "a"}, {.name = "b"}};
     plain.floating_from = plain.floating_to = 0;
-    plain.swaps_addresses = false;
+    plain.swaps_addresses = plain.forwards_floating = false;
+    plain.lan = lan_kind::ordinary;
     return plain;
 }
 
@@ -216,6 +242,7 @@ TEST_CASE("in drawn environments, nodes that list each other join in time, and l
         run.cluster().run_for(5min); // for each address to get its turn at a TCP connection
         for (node_index i = 0; i < drawn.machines.size(); ++i) {
             ++(run.is_alone(i) ? explained : joined);
+            run.check_addresses(i);
             if (!run.is_alone(i)) continue;
             run.check_explanation(i);
             for (auto const& candidate : run.cluster()[i].explain_discovery().candidates)

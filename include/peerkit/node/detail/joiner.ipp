@@ -264,6 +264,7 @@ PEERKIT_DECL std::optional<gossip::member_view> joiner::member_of(gossip::engine
 }
 
 PEERKIT_DECL bool joiner::is_announced(gossip::engine_core const& engine, ip_endpoint const& where) const noexcept {
+    if (gate_.is_local(where)) return false; // every machine may have it, so it says nothing about where it leads
     return candidates_.any_at(where, [&](known_candidate const& candidate) {
         auto const member = member_of(engine, candidate);
         return member && addresses_of(*member).contains(where);
