@@ -250,6 +250,7 @@ private:
 
     [[nodiscard]] source draw_source(node_index owner, std::string tag) {
         source drawn{static_cast<source::kind>(below(6)), std::move(tag)};
+        if (lan >= lan_kind::two_subnets && chance(50)) drawn.type = source::kind::mdns; // these matter only to it
         bool const is_mdns = drawn.type == source::kind::mdns;
         bool const is_tailnet = drawn.type == source::kind::tailscale;
         bool const is_static = drawn.type == source::kind::static_list;
@@ -267,7 +268,7 @@ private:
                                          v6_address(listed), floating_address};
             ip_address const address = is_tailnet ? tailnet_address(listed)
                                        : is_mdns  ? lan_address(listed)
-                                                  : addresses[below(4)];
+                                                  : addresses[forwards_floating && chance(50) ? 3 : below(4)];
             if (add(machines[listed].name, address) && is_mdns)
                 drawn.entries.back().heard = heard_over_mdns({on_link(owner).front(), 24}, on_link(listed));
         }

@@ -154,7 +154,9 @@ TEST_CASE("nobody is an answer where the name service says so") {
     dns_zone const zone;
     run_report const report = run(strategy, zone.as_world());
     CHECK(shown(report).empty());
-    CHECK(report.notices.empty());
+    REQUIRE(report.notices.size() == 1);
+    CHECK(report.notices[0].text.find("node01.") < report.notices[0].text.find("node99."));
+    CHECK(report.notices[0].text.ends_with("set width=1 for numbers without leading zeros"));
     CHECK(numbered(report).size() == 99);
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 TEST_CASE("every discovery error has a sentence of its own") {
     std::set<std::string_view> sentences;
-    constexpr auto last = static_cast<std::uint16_t>(discovery_error::no_yaml_reader);
+    constexpr auto last = static_cast<std::uint16_t>(discovery_error::too_many);
     for (std::uint16_t value = 1; value <= last; ++value) {
         CAPTURE(value);
         std::string_view const sentence = error{static_cast<discovery_error>(value)}.sentence();

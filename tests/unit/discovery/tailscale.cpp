@@ -206,6 +206,7 @@ TEST_CASE("a failed command is told with its exit status and the beginning of wh
     CHECK(next.notices()[0].what.position() == 1);
     CHECK(next.notices()[0].text.starts_with("tailscale: failed to connect to local tailscaled x"));
     CHECK(next.notices()[0].text.size() < 200);
+    CHECK(next.notices()[0].level == discovery::notice::severity::warning); // so that it reaches the status
 }
 
 TEST_CASE("text after the command's document is named, and the next source is asked") {
@@ -545,7 +546,7 @@ TEST_CASE("a document that is too large is refused unread, the next source asked
     CHECK(asked<run_command>(next).max_bytes == std::size_t{32} << 20U);
     REQUIRE(next.notices().size() == 1);
     CHECK(next.notices()[0].what == discovery_error::too_large);
-    CHECK(next.notices()[0].what.position() == std::size_t{50} << 20U);
+    CHECK(next.notices()[0].what.message().find(": 52428800") != std::string::npos);
     CHECK(next.notices()[0].text == "/run/a.sock");
     step const last = answer(strategy, error{discovery_error::too_large, std::uint64_t{32} << 20U});
     CHECK(failure(last) == discovery_error::too_large);

@@ -682,10 +682,10 @@ TEST_CASE("another node's claim to an address of this machine, and what the dial
     CHECK(s.contacted().empty());
 }
 
-TEST_CASE("an address that the node starts to announce is not a candidate") {
+TEST_CASE("an address that the node starts to announce first is not a candidate") {
     node_stage s;
     description d = description_of(node_stage::own_seed);
-    d.addresses.push_back({address_of(60).address, 0, address_kind::global});
+    d.addresses.insert(d.addresses.begin(), {address_of(60).address, 0, address_kind::global});
     REQUIRE(s.call([&](auto& n, auto now, auto& out) { return n.update(d, now, out); }).has_value());
     s.discover({candidate_at(address_of(60))});
     CHECK(s->candidate_count() == 0);

@@ -248,7 +248,7 @@ TEST_CASE("a registry that fails rests while others work") {
           1);
 }
 
-TEST_CASE("when no registry answers the node goes on with the last good list, and says so once") {
+TEST_CASE("when no registry answers the node goes on with the last good list, and says so in each run") {
     registry_life life;
     plain_server server;
     server.add(2);
@@ -256,14 +256,13 @@ TEST_CASE("when no registry answers the node goes on with the last good list, an
     client how = made(with({"10.0.0.1"}));
     life.run_once(how);
     life.servers.clear();
-    std::size_t told = 0;
     for (int i = 0; i < 40; ++i) {
         life.now = std::max(life.due(), life.now);
         life.run_once(how);
         CHECK(names(life.last) == words{"node2"});
-        told += life.last.notices.size();
+        REQUIRE(life.last.notices.size() == 1);
+        CHECK(life.last.notices[0].text == "plain: http://10.0.0.1:8000"); // always the same, so a node logs it once
     }
-    CHECK(told == 1);
     CHECK(how.state() == enrollment_state::lost); // after its time to live
     life.servers[first_url] = server.shared();
     life.live(how, life.now + 40s, 1h);

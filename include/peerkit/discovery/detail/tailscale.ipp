@@ -119,7 +119,10 @@ PEERKIT_DECL step tailscale::end_try(time_point now) {
         why = {discovery_error::unavailable, why.position(), "check that Tailscale is installed and running"};
     bool const knows_state = why == discovery_error::not_running;
     // A refusal is only a warning if no other source has made up for it.
-    if (refusal_ && !knows_state) told_.push_back(*std::exchange(refusal_, std::nullopt));
+    if (refusal_ && !knows_state) {
+        std::erase_if(told_, [this](notice const& earlier) { return earlier.text == refusal_->text; });
+        told_.push_back(*refusal_);
+    }
     tell_missing(why == discovery_error::unavailable);
     // A daemon may be ready later; a wrong document stays wrong.
     bool const asks_daemon = !options_.sockets.empty() || !options_.commands.empty();
@@ -179,7 +182,7 @@ PEERKIT_DECL void tailscale::tell_why_not(std::string_view detail) {
     if (is_wrong_file) text.append(": not what `tailscale status --json` prints");
     bool const is_refusal =
         *last_error_ == discovery_error::http_refused || *last_error_ == discovery_error::command_failed;
-    if (is_refusal && !refusal_) refusal_ = notice{notice::severity::warning, *last_error_, "tailscale: " + text};
+    if (is_refusal && !refusal_) refusal_ = notice{notice::severity::warning, *last_error_, text};
     told_.push_back(
         {is_wrong_file ? notice::severity::warning : notice::severity::info, *last_error_, std::move(text)});
 }

@@ -115,7 +115,7 @@ TEST_CASE("a text that is no list at all is like no text") {
     CHECK(large.notices().front().what == discovery_error::too_large);
     std::string many;
     for (int i = 0; i < 33; ++i) many += "n" + std::to_string(i) + " ";
-    CHECK(s.read(many, "f", {}).notices().front().what.position() == 33);
+    CHECK(s.read(many, "f", {}).notices().front().what.message().find(": 33; the limit is 32") != std::string::npos);
 }
 
 TEST_CASE("many refused entries are told in a few notices") {

@@ -297,9 +297,11 @@ TEST_CASE("what does not pass the gate is counted by its reason and not kept") {
     discovery::own_identity own;
     own.id = person(7);
     own.port = 9000;
-    own.addresses = {place(8).address};
     books b;
     b.gate = candidate_gate{own, [](ip_endpoint const& there, provenance) { return there != place(9); }};
+    description self;
+    self.addresses = {{place(8).address}};
+    b.gate.advertised(own.id, self);
     candidate half = made(provenance::dns, {8, 1, 9});
     static_cast<void>(half.addresses.push_back({ip_address::v4(127, 0, 1, 1), 9000}));
     static_cast<void>(half.addresses.push_back({ip_address::v4(224, 0, 0, 1), 9000}));
