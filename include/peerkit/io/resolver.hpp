@@ -37,8 +37,9 @@ struct detail::braced<discovery::resolve_name> {
     duration timeout = defaults<discovery::resolve_name>().timeout;
     discovery::address_families families = defaults<discovery::resolve_name>().families;
     unsigned tries = defaults<discovery::resolve_name>().tries;
+    bool needs_all = defaults<discovery::resolve_name>().needs_all;
 
-    operator discovery::resolve_name() const { return {host, timeout, families, tries}; }
+    operator discovery::resolve_name() const { return {host, timeout, families, tries, needs_all}; }
 };
 /// @endcond
 

@@ -329,7 +329,7 @@ TEST_CASE("A body may be as large as was said and not a byte larger") {
     CHECK(f.ask(asked)->body.size() == 100'000);
     asked.max_bytes = 99'999;
     CHECK(f.fails(asked) == discovery_error::too_large);
-    CHECK(f.fails(asked).position() == 99'999);
+    CHECK(f.fails(asked).message().find("the limit is 99999") != std::string::npos);
     // Without a length that tells beforehand.
     raw_server const endless{[](int client) {
         read_request(client);

@@ -154,8 +154,8 @@ private:
 
     /// A candidate needs no dial if the expected member is live, or if a live member is at one of its addresses. In the
     /// worst case this scans the member list.
-    [[nodiscard]] PEERKIT_DECL static candidate_standing standing_of(context const& node,
-                                                                     known_candidate& candidate) noexcept;
+    [[nodiscard]] PEERKIT_DECL candidate_standing standing_of(context const& node,
+                                                              known_candidate& candidate) const noexcept;
     /// Returns the member last found at a candidate, if it is live and is not this node.
     [[nodiscard]] PEERKIT_DECL static std::optional<gossip::member_view> member_of(
         gossip::engine_core const& engine, known_candidate const& candidate) noexcept;

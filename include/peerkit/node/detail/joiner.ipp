@@ -227,7 +227,7 @@ PEERKIT_DECL void joiner::dial(context const& node, ip_endpoint const& where, di
     node.engine.hello(where, node.now, node.out); // UDP may get through where TCP is blocked
 }
 
-PEERKIT_DECL candidate_standing joiner::standing_of(context const& node, known_candidate& candidate) noexcept {
+PEERKIT_DECL candidate_standing joiner::standing_of(context const& node, known_candidate& candidate) const noexcept {
     bool const sought = candidate.sought();
     auto const last_found = node.engine.find(candidate.member);
     std::optional<gossip::member_view> expected = sought ? std::nullopt : last_found;
@@ -243,7 +243,7 @@ PEERKIT_DECL candidate_standing joiner::standing_of(context const& node, known_c
     if (last_found && last_found->reachable() && !last_found->is_self()) {
         if (answered) return candidate_standing::member;
         for (ip_endpoint const& where : addresses_of(*last_found)) {
-            if (candidate.has(where)) return candidate_standing::member;
+            if (candidate.has(where) && !gate_.is_local(where)) return candidate_standing::member;
         }
     }
     bool found = false;

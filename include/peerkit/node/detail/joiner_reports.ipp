@@ -29,9 +29,10 @@ PEERKIT_DECL discovery::candidate_status joiner::status_of(gossip::engine_core c
     auto status = dropped;
     for (ip_endpoint const& where : seed.addresses) {
         if (gate_.why_unusable(seed, where) || is_self(where)) continue;
-        // A member behind NAT answers at an address that it does not announce.
+        // A member behind NAT answers at an address that it does not announce. One that has stopped answering there may
+        // have lost the address. The latest round counts as unanswered while it is in flight.
         auto const has_answered = [&](known_candidate const& candidate) {
-            return candidate.proven_place != known_candidate::no_place &&
+            return candidate.unanswered <= 2 && candidate.proven_place != known_candidate::no_place &&
                    candidate.places[candidate.proven_place].where == where && member_of(engine, candidate);
         };
         if (is_announced(engine, where) || candidates_.any_at(where, has_answered)) return member;
