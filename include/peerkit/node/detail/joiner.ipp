@@ -227,7 +227,7 @@ PEERKIT_DECL void joiner::dial(context const& node, ip_endpoint const& where, di
     node.engine.hello(where, node.now, node.out); // UDP may get through where TCP is blocked
 }
 
-PEERKIT_DECL candidate_standing joiner::standing_of(context const& node, known_candidate& candidate) noexcept {
+PEERKIT_DECL candidate_standing joiner::standing_of(context const& node, known_candidate& candidate) const noexcept {
     bool const sought = candidate.sought();
     auto const last_found = node.engine.find(candidate.member);
     std::optional<gossip::member_view> expected = sought ? std::nullopt : last_found;
@@ -243,7 +243,7 @@ PEERKIT_DECL candidate_standing joiner::standing_of(context const& node, known_c
     if (last_found && last_found->reachable() && !last_found->is_self()) {
         if (answered) return candidate_standing::member;
         for (ip_endpoint const& where : addresses_of(*last_found)) {
-            if (candidate.has(where)) return candidate_standing::member;
+            if (candidate.has(where) && !gate_.is_local(where)) return candidate_standing::member;
         }
     }
     bool found = false;
@@ -264,6 +264,7 @@ PEERKIT_DECL std::optional<gossip::member_view> joiner::member_of(gossip::engine
 }
 
 PEERKIT_DECL bool joiner::is_announced(gossip::engine_core const& engine, ip_endpoint const& where) const noexcept {
+    if (gate_.is_local(where)) return false; // every machine may have it, so it says nothing about where it leads
     return candidates_.any_at(where, [&](known_candidate const& candidate) {
         auto const member = member_of(engine, candidate);
         return member && addresses_of(*member).contains(where);
