@@ -89,7 +89,7 @@ function lineOf(entry) {
   if (!linesByEntry.has(entry)) {
     const { time, kind, text, count, firstTime } = entry, line = element('li'), content = element('div');
     const summary = `${truncate(text, maxLineLength / 2)} (${plural(text.length, 'character')})`;
-    content.append(text.length > maxLineLength ? expandable(summary, text) : text);
+    content.append(...(text.length > maxLineLength ? [expandable(summary, text)] : withWholeNames(text)));
     if (count > 1) content.append(element('small', ` (${count} times since ${formatTime(firstTime)})`));
     line.append(element('time'), element('b', kind, shadeOfKind.get(kind)), content);
     linesByEntry.set(entry, line);

@@ -19,7 +19,9 @@ function clauseAbout(items, describe, more, state) {
 const memberClause = (members, state) => clauseAbout(members, nameOf, 'more members', state);
 const serviceClause = (services, state) => clauseAbout(services, placeOf, 'more services', state);
 
-const lastSampleWithPeers = () => cluster.samples.findLast(sample => sample.alive > 1);
+/** The page may still have samples from before the node restarted. */
+const lastSampleWithPeers = () =>
+  cluster.samples.findLast(sample => sample.alive > 1 && sample.time_ms >= cluster.node.started);
 /** For how long this node has been without other members. The history covers only the last hour. */
 function timeAlone() {
   const { node } = cluster, others = currentMembers().filter(member => !member.self);

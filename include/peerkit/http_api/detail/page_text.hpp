@@ -792,7 +792,9 @@ function clauseAbout(items, describe, more, state) {
 const memberClause = (members, state) => clauseAbout(members, nameOf, 'more members', state);
 const serviceClause = (services, state) => clauseAbout(services, placeOf, 'more services', state);
 
-const lastSampleWithPeers = () => cluster.samples.findLast(sample => sample.alive > 1);
+/** The page may still have samples from before the node restarted. */
+const lastSampleWithPeers = () =>
+  cluster.samples.findLast(sample => sample.alive > 1 && sample.time_ms >= cluster.node.started);
 /** For how long this node has been without other members. The history covers only the last hour. */
 function timeAlone() {
   const { node } = cluster, others = currentMembers().filter(member => !member.self);
@@ -1301,7 +1303,7 @@ function lineOf(entry) {
   if (!linesByEntry.has(entry)) {
     const { time, kind, text, count, firstTime } = entry, line = element('li'), content = element('div');
     const summary = `${truncate(text, maxLineLength / 2)} (${plural(text.length, 'character')})`;
-    content.append(text.length > maxLineLength ? expandable(summary, text) : text);
+    content.append(...(text.length > maxLineLength ? [expandable(summary, text)] : withWholeNames(text)));
     if (count > 1) content.append(element('small', ` (${count} times since ${formatTime(firstTime)})`));
     line.append(element('time'), element('b', kind, shadeOfKind.get(kind)), content);
     linesByEntry.set(entry, line);
