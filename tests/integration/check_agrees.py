@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # --check accepts exactly the settings and stored state with which a program starts, and changes nothing.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
 import pathlib

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # A member that has restarted with a new identity is no problem, wherever one looks.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
 import json

@@ -36,7 +36,7 @@ public:
     /// Calls `start`. A refusal that it throws is passed on with the real directory in place of the copy.
     void run(std::function<void()> const& start) const;
 
-    /// Returns 0, for any free port, unless this user may not listen on `port`. Then the dry run fails as a start would.
+    /// Returns 0, for any free port, unless this user may not listen on `port`. The dry run then fails like a start.
     [[nodiscard]] static std::uint16_t port_for(peerkit::ip_address const& address, std::uint16_t port);
 
 private:

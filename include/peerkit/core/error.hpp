@@ -58,7 +58,7 @@ template <typename E>
 
 /// The two numbers of an error about a limit.
 struct limit_excess {
-    std::uint64_t limit = 0;
+    std::uint64_t limit = 0;  ///< the largest value that is accepted
     std::uint64_t actual = 0; ///< 0 if it is not known, for example because reading stopped at the limit
     bool is_size = false;     ///< both are in bytes
 

@@ -37,9 +37,9 @@ class event_channel;
 /// A subscription to the events of a node, made by `node_base::events`.
 ///
 /// Events wait in a queue until the consumer reads them, so a slow consumer does not delay the node. If the queue is
-/// full, the oldest events are dropped, but other events never displace a `gossip::is_membership_change`. The consumer then gets an event of the kind `lagged`, whose `count` is the
-/// number of dropped events, and should read the list of members again. Use a subscription from one coroutine at a
-/// time, on any executor.
+/// full, the oldest events are dropped, but other events never displace a membership change. The consumer then gets an
+/// event of the kind `lagged`, whose `count` is the number of dropped events, and should read the list of members
+/// again. Use a subscription from one coroutine at a time, on any executor.
 ///
 /// @par Example
 /// @code

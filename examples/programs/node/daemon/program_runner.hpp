@@ -27,7 +27,8 @@ public:
     /// @param flag that names the programs, for the log
     program_runner(asio::any_io_executor executor, std::chrono::seconds timeout, std::string flag, reporter const& log);
 
-    /// What the program wrote, cut off after more than any response can hold; none if it failed, ran for too long, or was stopped. The runner must outlive it.
+    /// What the program wrote, cut off after more than any response can hold; none if it failed, ran for too long, or
+    /// was stopped. The runner must outlive it.
     [[nodiscard]] asio::awaitable<std::optional<std::string>> run(std::vector<std::string> argv,
                                                                   peerkit::net::child_input input);
     /// Kills what still runs, and closes the pipes that background jobs hold.
