@@ -115,7 +115,9 @@ TEST_CASE("the history can be limited to its last samples") {
 
 TEST_CASE("a member's time in its state is a lower bound until the node sees the state change") {
     served s;
-    REQUIRE(s.b->edit([](peerkit::description& self) { self.services = {{"sql", 5432}}; }));
+    node_config with_service = quick("b", {s.a->local()});
+    with_service.self.services = {{"sql", 5432}};
+    s.b.emplace(make(s.loop.get_executor(), std::move(with_service)));
     s.join();
     CHECK_FALSE(has(s.ask("GET /members?name=a"), "at_least"));
     for (std::string const target : {"/members?name=b", "/services", "/changes", "/health"})
