@@ -111,7 +111,10 @@ class Operating(NodeCase):
         self.assertIn("is not a port", self.call("set-service", "web=http", node=1).stderr)
         self.assertIn('has no service "sql"', self.call("remove-service", "sql", node=1).stderr)
         self.assertEqual(self.call("remove-service", "web", node=1).returncode, 0)
-        self.until(lambda: self.call("services").stdout.split()[6::6] == ["job"], "n0 knows only the other service")
+        self.until(
+            lambda: [row.split()[0] for row in self.call("services").stdout.splitlines()[1:]] == ["job"],
+            "n0 knows only the other service",
+        )
 
     def test_maintenance_outlasts_checks_and_a_reload_until_it_is_ended(self):
         self.start(0, "--service", "job,web=80", "--check-service", "web=command:true", "--check-interval", "1")
