@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 
 from harness.node_case import NodeCase
-from replaced_nodes import BASE, PATIENCE, PROGRAM, main
+from replaced_nodes import BASE, PATIENCE, PROGRAM, Node, main
 
 REGISTRY = PROGRAM.with_name("peerkit-registry")
 Words = list[str | pathlib.Path]
@@ -83,7 +83,10 @@ class CheckAgrees(NodeCase):
     def test_a_node(self) -> None:
         original = self.scratch / "original"
         everything: Words = ["--map", "flags,cache=1", "--serve-registry", "root"]
-        node = self.start(0, "--state-dir", original, "--new-cluster", *everything)
+        node = Node(self.scratch, 0)
+        node.api = BASE + 1
+        node.command = [*self.node_words(original), "--new-cluster", *everything]
+        self.launch(node)
         for name in ("flags", "cache"):
             self.until(lambda name=name: self.call("set", name, "key", "value").returncode == 0)
         self.assertEqual(subprocess.run([*map(str, node.command), "--check"], capture_output=True, check=False).returncode, 0)

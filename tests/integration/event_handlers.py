@@ -7,6 +7,7 @@ import pathlib
 import re
 import signal
 import subprocess
+import urllib.error
 import urllib.request
 
 from harness.node_case import NodeCase
@@ -33,6 +34,16 @@ class EventHandlers(NodeCase):
         for number in range(count):
             url = f"http://127.0.0.1:{node.api}/entries/key{number}"
             urllib.request.urlopen(urllib.request.Request(url, data=value, method="PUT"), timeout=10).close()
+
+    def broadcast(self, node):
+        """Returns False if the node's rate limit refuses it."""
+        try:
+            urllib.request.urlopen(f"http://127.0.0.1:{node.api}/events/noise", data=b"x", timeout=PATIENCE).close()
+        except urllib.error.HTTPError as refusal:
+            with refusal:
+                self.assertEqual(refusal.code, 503)
+            return False
+        return True
 
     def events(self):
         whole_lines = self.seen.read_text().split("\n")[:-1]  # the program may be writing the last one
@@ -79,7 +90,7 @@ class EventHandlers(NodeCase):
         other.process.send_signal(signal.SIGTERM)
         other.process.wait(timeout=PATIENCE)
         for _ in range(300):
-            urllib.request.urlopen(f"http://127.0.0.1:{node.api}/events/noise", data=b"x", timeout=PATIENCE).close()
+            self.until(lambda: self.broadcast(node))
         go_on.touch()
         self.until(lambda: self.seen.read_text().count("message") == 2 * 257)
         rest = [line for line in self.seen.read_text().splitlines() if not line.endswith("message 0")]

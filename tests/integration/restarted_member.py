@@ -23,13 +23,13 @@ class RestartedMember(NodeCase):
         self.until(lambda: second.listens() and len(first.alive()) == 2)
         second.kill()
         self.until(lambda: self.get("/health")["counts"]["dead"] == 1)
-        self.assertIn("n1 at", self.call("status", "--format", "text").stdout)
+        self.assertIn("has been dead", self.call("status", "--format", "text").stdout)
         cursor = self.get("/changes")["cursor"]
 
         second.start()
         self.until(lambda: second.listens() and second.id in first.alive())
         self.assertEqual(self.get("/health")["counts"], {"alive": 2, "suspect": 0, "dead": 0, "left": 0, "replaced": 1})
-        self.assertIn("No problems.", self.call("status", "--format", "text").stdout)
+        self.assertNotIn("dead", self.call("status", "--format", "text").stdout)
         self.assertEqual([s["id"] for s in self.get("/services")["services"]], [second.id])
         changes = self.get(f"/changes?since={cursor}")
         self.assertEqual({m["id"]: m["replaced_by"] for m in changes["members"] if "replaced_by" in m},

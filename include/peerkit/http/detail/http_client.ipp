@@ -170,6 +170,8 @@ struct http_client::shared {
                 connection = nullptr;
                 continue;
             }
+            // Whoever accepts a part of the body does not need close_notify to prove that it is whole.
+            if (ended.broken && what.enough_lines == SIZE_MAX && !stop->stopped()) (void)parser.finish();
             if (!parser.complete()) co_return fail(connection->failure(ended));
             http_message got = parser.take();
             std::string_view const encoding = got.header("content-encoding");

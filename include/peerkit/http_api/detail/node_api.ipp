@@ -193,7 +193,10 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         on("POST", "/prune/", [this](api_call const& call) { return remove(call, &node_base::prune); });
         routes.add("POST", "/events/", [this](api_call const& call, http_responder to) {
             byte_view const payload = as_bytes(call.request.body);
-            if (auto const sent = node().broadcast(call.below, payload); !sent) return to(api_done(fail(sent.error())));
+            if (auto const sent = node().broadcast(call.below, payload); !sent) {
+                bool const is_temporary = sent.error() == gossip::gossip_error::too_many_messages;
+                return to(api_error(is_temporary ? 503 : 400, sent.error().message()));
+            }
             // A broadcast leaves out its sender.
             auto const answer = std::make_shared<http_responder>(std::move(to));
             node().send_reliably(node().id(), call.below, payload, [answer](result<void> const& own) {
