@@ -227,6 +227,14 @@ class DnsAnswers(DnsCase):
                 self.assertEqual(client.recv(512), bytes.fromhex("1234 8001 0000 0000 0000 0000"))  # FORMERR
         self.expect_records(f"+tcp {WEB}", v4(1))
 
+    def test_a_node_that_has_never_reached_its_seeds_does_not_deny_that_a_name_exists(self):
+        flags = ["--open-network", "--port", "0", "--api-port", "0"]
+        self.server(PROGRAM, *flags, "--dns-port", 8604, "--peers", "127.0.9.9")
+        self.expect_empty(WEB, "SERVFAIL", port=8604)
+        self.server(PROGRAM, *flags, "--dns-port", 8606)
+        self.expect_empty(WEB, "NXDOMAIN", port=8606)  # a node without seeds that has started later
+        self.expect_empty(WEB, "SERVFAIL", port=8604)
+
     def test_a_node_does_not_start_with_dns_flags_that_cannot_work(self):
         def refused(flags: str, status: int, message: str) -> None:
             command = [PROGRAM, "--open-network", "--bind", "127.0.0.1", "--peers", "127.0.0.1", *flags.split()]

@@ -2,6 +2,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # peerkit-node checks its services and announces their health; wrong checks are refused with what is accepted.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
+import contextlib
 import http.server
 import json
 import os
@@ -13,7 +14,7 @@ import urllib.request
 
 from harness.certificates import make_certificate, serve_https
 from harness.node_case import NodeCase
-from replaced_nodes import PATIENCE, PROGRAM, main
+from replaced_nodes import PATIENCE, PROGRAM, Node, main
 
 
 class Health(http.server.BaseHTTPRequestHandler):
@@ -25,6 +26,33 @@ class Health(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
+
+
+class Hanging(Health):
+    """Sends its head, and then waits for the client to give up."""
+
+    def do_GET(self):
+        self.send_response(200)
+        self.send_header("Content-Length", "10")
+        self.end_headers()
+        self.rfile.read(1)
+
+
+class Endless(Health):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+        with contextlib.suppress(OSError):
+            while True:
+                self.wfile.write(b"x" * 4096)
+
+
+# A saturated disk: a sync does not return while the file SLOW exists.
+SLOW_SYNC = """
+#include <unistd.h>
+int fsync(int fd) { while (access(SLOW, F_OK) == 0) usleep(10000); return 0; }
+int fdatasync(int fd) { return fsync(fd); }
+"""
 
 
 class ServiceChecks(NodeCase):
@@ -70,6 +98,35 @@ class ServiceChecks(NodeCase):
         self.until(lambda: "self-signed certificate; to trust it" in self.call("services").stdout, "the reason is announced")
         web.status = 500
         self.until(lambda: self.health_at(node, "n0")["known"] == "critical")
+
+    def test_a_check_by_https_fails_if_the_server_hangs_but_not_if_its_body_never_ends(self):
+        files, flags = make_certificate(self.scratch), []
+        for name, handler in (("hanging", Hanging), ("endless", Endless)):
+            port = serve_https(self, handler, files).server_address[1]
+            flags += ["--service", name, "--check-service", f"{name}=https://127.0.0.1:{port}/ ca_file={files[0]}"]
+        node = self.start(0, *flags, "--check-interval", "1", "--check-timeout", "2", "--check-failures", "1")
+        self.until(lambda: "timed out" in self.call("services", "hanging").stdout)
+        self.until(lambda: self.health_at(node, "n0") == {"hanging": "critical", "endless": "passing"})
+
+    def test_a_command_may_print_any_amount(self):
+        node = self.start(0, "--service", "web", "--check-service", "web=command:head -c 40000000 /dev/zero")
+        self.until(lambda: self.health_at(node, "n0") == {"web": "passing"})
+
+    def test_reports_do_not_stall_a_node_whose_disk_is_saturated(self):
+        slow, library = self.scratch / "slow", self.scratch / "slow_sync.so"
+        subprocess.run(["cc", "-shared", "-fPIC", f'-DSLOW="{slow}"', "-o", library, "-x", "c", "-"],
+                       input=SLOW_SYNC, text=True, check=True, timeout=PATIENCE)
+        node = Node(self.scratch, 0)
+        node.command = ["env", f"LD_PRELOAD={library}", "ASAN_OPTIONS=verify_asan_link_order=0", *node.command,
+                        "--state-dir", self.scratch / "state", "--service", "job", "--check-service", "job=ttl:60s"]
+        self.launch(node)
+        slow.touch()
+        for health in ("passing", "critical", "warning"):
+            self.assertEqual(self.call("set-health", "job", health).returncode, 0)
+            self.assertEqual(self.health_at(node, "n0"), {"job": health})
+        slow.unlink()
+        saved = self.scratch / "state/health.json"
+        self.until(lambda: saved.exists() and "warning" in saved.read_text())
 
     def test_a_check_by_address_verifies_its_server_name_on_a_new_connection_each_time(self):
         files, handshakes, hosts = make_certificate(self.scratch, "DNS:shop.example.test"), [], []

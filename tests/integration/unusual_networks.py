@@ -96,6 +96,27 @@ class Causes(DiscoveryCase):
     def says(self, host: Host, *phrases: str) -> None:
         until(lambda: all(phrase in host.status() for phrase in phrases), f"its status has {phrases}", host)
 
+    def test_a_node_that_has_lost_its_bind_address_says_so(self) -> None:
+        seed, host = self.host(1), self.host(2)
+        host.start(self.key, "--bind", host.address("site1"), "--peers", seed.address("site1"))
+        self.says(host, "refuses the connection")
+        ip("addr", "flush", "dev", NIC, where=host.space)
+        ip("addr", "add", f"{host.address('site1')}0/24", "dev", NIC, where=host.space)
+        self.says(host, f"no longer has the --bind address {host.address('site1')}")
+
+    def test_an_unusable_address_of_a_seed_is_no_problem_once_that_seed_is_a_member(self) -> None:
+        seed, host = self.host(1), self.host(2)
+        names = self.write("hosts", f"fd00:9::1 seed\n{seed.address('site1')} seed\n")
+        wrapper = self.write("with_hosts", f"""#!/bin/sh
+exec unshare --mount sh -c 'mount --bind {names} /etc/hosts && exec "$0" "$@"' {PROGRAM} "$@"
+""")
+        wrapper.chmod(0o755)
+        host.start(self.key, "--peers", "seed", program=wrapper)
+        self.says(host, "Problems:", "[fd00:9::1]")
+        seed.start(self.key)
+        self.join(seed, host)
+        self.says(host, "No problems.")
+
     def test_an_api_port_given_as_a_seed_is_recognised(self) -> None:
         host = self.host(1)
         host.start(self.key, "--peers", f"127.0.0.1:{API}")

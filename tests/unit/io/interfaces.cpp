@@ -64,6 +64,10 @@ TEST_CASE("the outgoing addresses come first, then overlays, bridges of the host
     CHECK(chosen({{parse("172.17.0.1"), "docker0"}}) == texts{"172.17.0.1"});
 }
 
+TEST_CASE("an extra address on the loopback interface comes after those of real interfaces") {
+    CHECK(chosen({{parse("203.0.113.5"), "lo"}, {parse("10.0.0.5"), "eth0"}}) == texts{"10.0.0.5", "203.0.113.5"});
+}
+
 TEST_CASE("a socket of one family advertises that family only") {
     std::vector<interface_address> const both{{parse("10.0.0.5"), "eth0"}, {parse("2001:db8::5"), "eth0"}};
     CHECK(chosen(both, ip_family::v4) == texts{"10.0.0.5"});
