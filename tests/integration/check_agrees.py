@@ -119,6 +119,21 @@ class CheckAgrees(NodeCase):
                 DAMAGE[damage](state)
                 self.assertEqual(self.compare([*words, state / "registry.sqlite", *flags], state) == 0, is_valid)
 
+    def test_a_registry_whose_database_has_no_place(self) -> None:
+        for path, is_valid in (("new/r.db", True), ("no/such/r.db", False), ("net.psk/r.db", False)):
+            with self.subTest(path):
+                words: Words = [REGISTRY, "--port", str(BASE), "--db", self.scratch / path]
+                self.assertEqual(self.compare(words, self.scratch / "new") == 0, is_valid)
+
+    def test_it_warns_of_state_that_a_start_would_not_use(self) -> None:
+        state = self.scratch / "state"
+        state.mkdir()
+        (state / "gossip_state.json").write_text('{"x')
+        words = [*self.node_words(state), "--check"]
+        for mode, warning in ((0o700, "gossip_state.json is damaged"), (0o777, "would run without saved state")):
+            state.chmod(mode)
+            self.assertIn(warning, subprocess.run(words, capture_output=True, text=True, timeout=PATIENCE, check=True).stderr)
+
     def test_an_oversized_record_is_refused_with_its_size_and_the_limit(self) -> None:
         words = [PROGRAM, "--open-network", "--check", *(f"--label=note{i}={'x' * 120}" for i in range(10))]
         check = subprocess.run(words, capture_output=True, text=True, timeout=PATIENCE, check=False)

@@ -91,6 +91,7 @@ class EventHandlers(NodeCase):
         other.process.wait(timeout=PATIENCE)
         for _ in range(300):
             self.until(lambda: self.broadcast(node))
+        self.assertIn("is too slow; events dropped so far: 44", self.command(node, "status", "--format", "text"))
         go_on.touch()
         self.until(lambda: self.seen.read_text().count("message") == 2 * 257)
         rest = [line for line in self.seen.read_text().splitlines() if not line.endswith("message 0")]
@@ -110,6 +111,16 @@ class EventHandlers(NodeCase):
             self.assertIn("n1: finished", query.communicate(timeout=PATIENCE)[0])
         self.assertEqual([node.process.wait(timeout=PATIENCE) for node in (answering, handling)], [0, 0])
         self.assertEqual(self.seen.read_text().count("finished"), 2)
+
+    def test_a_node_that_stops_hands_over_membership_changes_before_messages(self):
+        program = self.script(f"echo $PEERKIT_EVENT >> {self.seen}; sleep 1")
+        node = self.start(0, "--on-event", f"message,self-left={program}", "--event-timeout", "3")
+        for _ in range(90):
+            self.until(lambda: self.broadcast(node))
+        node.process.send_signal(signal.SIGTERM)
+        node.process.wait(timeout=PATIENCE)
+        self.assertIn("self-left", self.seen.read_text())
+        self.assertIn("the node has stopped before", node.log.read_text())
 
     def test_a_second_signal_ends_the_wait_for_programs(self):
         program = self.script(f"echo started >> {self.seen}; exec sleep 600")

@@ -109,6 +109,15 @@ class Steering(NodeCase):
         self.assertEqual(len({line.split()[1] for line in keys[1:]}), 1, keys)
         self.assertIn("name         n1\n", self.call("info", node=1))
 
+    def test_labels_that_do_not_fit_together_are_all_refused(self):
+        self.call("set-label", "zone=b")
+        labels = [f"note{number}={'x' * 120}" for number in range(10)]
+        words = [PROGRAM, "set-label", *labels, "--api", f"127.0.0.1:{self.nodes[0].api}"]
+        refused = subprocess.run(words, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertIn("the limit is 1024. Nothing was changed", refused.stderr)
+        self.assertIn("label        zone=b\n", self.call("info"))
+        self.assertNotIn("note0", self.call("info"))
+
     def test_a_dead_member_is_removed_by_name_and_a_node_is_asked_to_leave(self):
         self.nodes[2].process.send_signal(signal.SIGSTOP)
         self.call("force-leave", "n2")

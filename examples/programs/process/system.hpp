@@ -55,6 +55,8 @@ inline void remove_variable(char const* name) noexcept { ::_putenv_s(name, ""); 
     return ::_waccess(path.c_str(), 0) == 0 ? 0 : errno; // only an attempt shows what an access list allows
 }
 
+[[nodiscard]] inline bool is_root_in_foreign(std::string const& /*directory*/) noexcept { return false; }
+
 [[nodiscard]] inline int try_program(std::string const& name) {
     std::wstring found;
     return peerkit::sys::detail::find_program(name, found);
@@ -79,6 +81,12 @@ inline void remove_variable(char const* name) noexcept { ::unsetenv(name); }
 /// Returns 0 if this process can make files in a directory, or errno.
 [[nodiscard]] inline int try_directory(std::filesystem::path const& path) {
     return ::access(path.c_str(), W_OK | X_OK) == 0 ? 0 : errno;
+}
+
+/// Returns whether this process is root, and another user owns the directory.
+[[nodiscard]] inline bool is_root_in_foreign(std::string const& directory) noexcept {
+    struct stat about{};
+    return ::geteuid() == 0 && ::stat(directory.c_str(), &about) == 0 && about.st_uid != 0;
 }
 
 /// Returns 0 if the system would find and start a program, or errno.

@@ -41,7 +41,10 @@ public:
         if (server) return std::move(*server);
         bool const promotable = server.error() == registry::registry_error::needs_promotion;
         bool const is_taken = server.error() == net::net_error::port_in_use;
+        bool const is_forbidden =
+            server.error().domain() == "net" && server.error().system_code() == std::errc::permission_denied;
         throw refusal{exit_failed, "cannot start the registry: " + server.error().message() +
+                                       (is_forbidden ? "; choose a --port that this user may use" : "") +
                                        (promotable ? "; if its root is lost, use --promote" : "") +
                                        (is_taken ? "; see upgrade step \"API port\"" : "")};
     }

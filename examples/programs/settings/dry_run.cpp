@@ -24,6 +24,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr char const* quarantine_mark = ".quarantined-";
+
 /// @throws fs::filesystem_error
 void copy_entry(fs::directory_entry const& entry, fs::path const& to, std::size_t max_bytes) try {
     if (entry.is_symlink()) return fs::create_symlink("elsewhere", to); // the real target must not be written
@@ -61,7 +63,8 @@ std::string dry_run::copy(std::string const& flag, std::string const& directory,
                 std::string const name = process::text_of(entry.path().filename());
                 auto const group =
                     std::ranges::find_if(files, [&](auto const& one) { return name.starts_with(one.prefix); });
-                if (group != files.end()) copy_entry(entry, copied / entry.path().filename(), group->max_bytes);
+                if (group != files.end() && name.find(quarantine_mark) == std::string::npos)
+                    copy_entry(entry, copied / entry.path().filename(), group->max_bytes);
             }
             fs::permissions(copied, fs::status(real).permissions() | fs::perms::owner_all);
         }
@@ -83,6 +86,17 @@ void dry_run::run(std::function<void()> const& start) const {
             text.replace(at, copy_.size(), real_);
         throw refusal{why.code, text};
     }
+}
+
+std::vector<std::string> dry_run::quarantined() const {
+    std::vector<std::string> names;
+    std::error_code no_copy;
+    for (fs::directory_entry const& entry : fs::directory_iterator{process::path_of(copy_), no_copy}) {
+        std::string const name = process::text_of(entry.path().filename());
+        if (std::size_t const at = name.find(quarantine_mark); at != std::string::npos)
+            names.push_back(name.substr(0, at));
+    }
+    return names;
 }
 
 std::uint16_t dry_run::port_for(peerkit::ip_address const& address, std::uint16_t port) {

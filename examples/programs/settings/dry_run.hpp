@@ -35,6 +35,8 @@ public:
                                    std::vector<file_group> const& files);
     /// Calls `start`. A refusal that it throws is passed on with the real directory in place of the copy.
     void run(std::function<void()> const& start) const;
+    /// The names of the files that the run has found damaged, and renamed in the copy.
+    [[nodiscard]] std::vector<std::string> quarantined() const;
 
     /// Returns 0, for any free port, unless this user may not listen on `port`. The dry run then fails like a start.
     [[nodiscard]] static std::uint16_t port_for(peerkit::ip_address const& address, std::uint16_t port);

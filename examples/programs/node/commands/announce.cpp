@@ -11,6 +11,7 @@
 #include <peerkit/core/description_edit.hpp>
 #include <peerkit/core/detail/name_list.hpp>
 #include <peerkit/core/explain.hpp>
+#include <peerkit/wire/record.hpp>
 
 #include <optional>
 #include <set>
@@ -22,22 +23,14 @@ namespace {
 
 using program_settings::shown;
 
-/// The labels and services of the node.
-peerkit::description own_description(api_target const& api) {
-    node_answer const said{api, "/members", {{"name", text_of(health_summary(api).root(), "name")}}};
-    peerkit::description self;
-    for (simdjson::dom::element const& member : said.list("members")) {
-        if (!field_of<bool>(member, "self")) continue;
-        self.labels = labels_in(member);
-        for (auto const& one : list_in(member, "services")) self.services.push_back({.name = text_of(one, "name")});
-    }
-    return self;
-}
-
 [[noreturn]] void refuse_all(std::string const& why) { throw refusal{exit_failed, why + ". Nothing was changed"}; }
 
 void require(peerkit::result<void> const& ok, std::string const& text) {
     if (!ok) refuse_all(shown(text) + ": " + plain_text(ok.error()));
+}
+
+void require_fit(peerkit::description const& self) {
+    if (auto const size = peerkit::wire::detail::measure_record(self); !size) refuse_all(plain_text(size.error()));
 }
 
 void require_once(std::set<std::string>& seen, std::string const& name) {
@@ -65,6 +58,7 @@ std::vector<label_change> checked_labels(std::vector<std::string> const& texts, 
                        (follows_key ? shown(all[all.size() - 2].key + "=" + text) : "KEY=VALUE"));
         }
     }
+    require_fit(self);
     return all;
 }
 
@@ -101,6 +95,7 @@ int set_services(service_request const& what) {
         require_once(names, all.back().name);
         require(upsert_service(self, all.back()), text);
     }
+    require_fit(self);
     api_parameters parameters;
     if (!what.check.empty()) parameters.emplace_back("check", what.check);
     if (what.keeps) parameters.emplace_back("keep", *what.keeps ? "yes" : "no");

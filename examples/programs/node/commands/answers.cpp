@@ -85,6 +85,28 @@ known_member member_of(element const& member) {
     return made;
 }
 
+peerkit::description own_description(api_target const& api) {
+    node_answer const said{api, "/members", {{"name", text_of(health_summary(api).root(), "name")}}};
+    peerkit::description self;
+    for (element const& member : said.list("members")) {
+        if (!field_of<bool>(member, "self")) continue;
+        self.name = text_of(member, "name");
+        self.version = text_of(member, "version");
+        self.roles = texts_in(member, "roles");
+        self.capabilities = texts_in(member, "capabilities");
+        self.labels = labels_in(member);
+        for (std::string const& text : texts_in(member, "addresses")) {
+            if (auto const there = peerkit::endpoint::parse(text))
+                self.addresses.push_back({there->address(), there->port()});
+        }
+        for (element const& one : list_in(member, "services")) {
+            self.services.push_back(
+                {text_of(one, "name"), static_cast<std::uint16_t>(number_of(one, "port")), text_of(one, "info")});
+        }
+    }
+    return self;
+}
+
 std::vector<known_member> known_members(api_target const& api, api_parameters const& filter) {
     node_answer const said{api, "/members", filter};
     std::vector<known_member> all;

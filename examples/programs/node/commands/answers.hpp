@@ -76,6 +76,9 @@ struct known_member {
 };
 known_member member_of(simdjson::dom::element const& member);
 
+/// What the node at `api` advertises, without the health of its services. @throws refusal
+peerkit::description own_description(api_target const& api);
+
 /// The members that the node at `api` knows and that match the parameters of /members. @throws refusal
 std::vector<known_member> known_members(api_target const& api, api_parameters const& filter);
 /// The members in any state that have this name, or else those whose id begins so. @throws refusal

@@ -56,8 +56,7 @@ std::string payload_source::read() const {
     bytes.resize(std::fread(bytes.data(), 1, bytes.size(), input));
     if (std::ferror(input) != 0) refuse(source + std::strerror(errno));
     if (bytes.size() > max_bytes)
-        refuse(source + "has more than " + std::to_string(max_bytes) +
-               " bytes; the limit for a value or message is about 60,000");
+        refuse(source + "has more than the API's limit of " + std::to_string(max_bytes) + " bytes");
     return bytes;
 }
 

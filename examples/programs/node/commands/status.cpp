@@ -197,6 +197,14 @@ int print_info(api_target const& api) {
                                                {"incarnation", std::to_string(number_of(health, "incarnation"))},
                                                {"keys", keys_at(api)},
                                                {"refused", std::to_string(number_of(health, "refused"))}};
+    peerkit::description const self = own_description(api);
+    for (auto const& [address, port, kind] : self.addresses)
+        rows.push_back({"address", peerkit::ip_endpoint{address, port}.to_string()});
+    for (std::string const& role : self.roles) rows.push_back({"role", role});
+    for (std::string const& capability : self.capabilities) rows.push_back({"capability", capability});
+    for (auto const& [key, value] : self.labels) rows.push_back({"label", std::string{key}.append("=").append(value)});
+    for (peerkit::service const& offered : self.services)
+        rows.push_back({"service", offered.name + "=" + std::to_string(offered.port)});
     for (std::string const& trouble : texts_in(health, "troubles")) rows.push_back({"trouble", trouble});
     for (std::string const& finding : texts_in(health, "alone")) rows.push_back({"alone", finding});
     if (waits_to_be_contacted(health)) rows.push_back({"alone", "no discovery source; waits to be contacted"});

@@ -61,8 +61,10 @@ known_member look_up_member(api_target const& api, std::string const& text) {
 
 int print_explanation(member_choice const& which) {
     api_target const& api = which.api;
-    node_answer const why{api, "/members", {{"explain", look_up_member(api, which.member).id}}};
-    return program_settings::print(peerkit::printable(text_of(why.root(), "text"), "\n"));
+    known_member const member = look_up_member(api, which.member);
+    node_answer const why{api, "/members", {{"explain", member.id}}};
+    char const* const note = member.replaced ? "  replaced by a later member with the same name and address\n" : "";
+    return program_settings::print(peerkit::printable(text_of(why.root(), "text") + note, "\n"));
 }
 
 int monitor_events(monitor_request const& which) {

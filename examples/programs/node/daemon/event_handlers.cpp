@@ -58,7 +58,7 @@ void event_handlers::take(message_text const& what) {
 
 void event_handlers::add(std::shared_ptr<handler> const& one, net::child_input input, bool is_membership) {
     if (runner_->stopped()) return;
-    one->waiting.push(std::move(input), is_membership);
+    one->waiting.push({std::move(input), is_membership}, is_membership);
     if (std::exchange(one->busy, true)) return;
     ++busy_;
     asio::co_spawn(runner_->executor(), work(one), [](std::exception_ptr e) {
@@ -70,16 +70,36 @@ void event_handlers::finish(std::function<void()> on_finished) {
     if (busy_ == 0) return on_finished();
     last_start_ = clock::now() + timeout_;
     on_finished_ = std::move(on_finished);
+    for (auto const& one : handlers_) {
+        std::vector<queued_event> events;
+        while (!one->waiting.empty()) events.push_back(one->waiting.pop());
+        std::ranges::stable_partition(events, &queued_event::is_membership);
+        for (queued_event& event : events) {
+            bool const is_membership = event.is_membership;
+            one->waiting.push(std::move(event), is_membership);
+        }
+    }
+}
+
+std::vector<std::string> event_handlers::troubles() const {
+    std::vector<std::string> all;
+    for (auto const& one : handlers_) {
+        if (std::size_t const dropped = one->reported_drops + one->waiting.dropped(); dropped != 0)
+            all.push_back("--on-event: " + one->program.argv.front() +
+                          " is too slow; events dropped so far: " + std::to_string(dropped));
+    }
+    return all;
 }
 
 net::child_input event_handlers::next_input(handler& one) const {
     std::size_t const dropped = one.waiting.take_dropped();
-    if (dropped == 0) return one.waiting.pop();
+    if (dropped == 0) return one.waiting.pop().input;
+    one.reported_drops += dropped;
     log_.log(log_level::warning, "--on-event: " + one.program.argv.front() + " is too slow: dropped the oldest " +
                                      std::to_string(dropped) + " queued events");
     // A program that lists other kinds could act on any run as if it were for one of those.
     net::child_input input =
-        one.takes(gossip::event_kind::lagged) ? input_for(net::detail::lagged_event(dropped)) : one.waiting.pop();
+        one.takes(gossip::event_kind::lagged) ? input_for(net::detail::lagged_event(dropped)) : one.waiting.pop().input;
     set_variable(input, "PEERKIT_DROPPED", std::to_string(dropped));
     return input;
 }
@@ -93,6 +113,7 @@ asio::awaitable<void> event_handlers::work(std::shared_ptr<handler> one) {
                      std::to_string(one->waiting.size() + one->waiting.dropped()) + " queued events");
     }
     one->busy = false;
+    one->reported_drops = 0;
     if (--busy_ == 0 && on_finished_) std::exchange(on_finished_, nullptr)();
 }
 

@@ -19,6 +19,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 namespace node_program {
@@ -36,18 +37,25 @@ public:
     /// After `log.event`, which learns the name of the member.
     void take(peerkit::gossip::event const& what);
     void take(message_text const& what);
-    /// The node has ended. Waiting events are still started for as long as one run may take, and each run keeps its
-    /// whole timeout. Calls `on_finished` when the last has ended, which may be at once.
+    /// The node has ended. Waiting events, membership changes first, are still started for as long as one run may
+    /// take, and each run keeps its whole timeout. Calls `on_finished` when the last has ended, which may be at once.
     void finish(std::function<void()> on_finished);
+    /// A sentence for each program that has lost events and has not caught up yet.
+    [[nodiscard]] std::vector<std::string> troubles() const;
     /// Kills what runs, and drops what waits.
     void stop() { runner_->stop(); }
 
 private:
     using clock = std::chrono::steady_clock;
+    struct queued_event {
+        peerkit::net::child_input input;
+        bool is_membership = false;
+    };
     struct handler {
         event_program program;
-        peerkit::net::detail::two_lane_queue<peerkit::net::child_input> waiting;
+        peerkit::net::detail::two_lane_queue<queued_event> waiting;
         bool busy = false;
+        std::size_t reported_drops = 0; ///< since its queue was last empty
 
         [[nodiscard]] bool takes(peerkit::gossip::event_kind kind) const;
     };

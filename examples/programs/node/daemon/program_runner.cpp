@@ -37,8 +37,10 @@ asio::awaitable<std::optional<std::string>> program_runner::run(std::vector<std:
     if (ended && ended->status == 0) co_return std::move(ended->output);
     if (!ended && ended.error() == discovery::discovery_error::timed_out) {
         line += " timed out and was killed after " + std::to_string(timeout_.count()) + " s";
+    } else if (!ended && stopped()) {
+        line += " was killed, because the node has stopped";
     } else if (!ended) {
-        line += " failed: " + ended.error().message();
+        line += " failed: " + discovery::detail::cause_of(ended.error());
     } else {
         line += " exited with status " + std::to_string(ended->status);
         std::string_view const said = program_settings::trimmed(ended->diagnostics);

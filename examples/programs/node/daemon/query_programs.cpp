@@ -19,6 +19,9 @@ using namespace peerkit;
 void query_programs::answer(net::node_base& node, gossip::incoming const& m, std::string const& from) {
     auto const one =
         std::find_if(programs_.begin(), programs_.end(), [&](query_program const& p) { return p.topic == m.topic(); });
+    if (one != programs_.end() && running_ == most_running && !std::exchange(has_declined_, true))
+        log_.log(log_level::warning, "--on-query: declining queries, because " + std::to_string(most_running) +
+                                         " programs are running, which is the limit");
     if (one == programs_.end() || running_ == most_running || is_finishing_ || runner_->stopped())
         return void(node.decline(m.what.request));
     net::child_input input{std::string{m.text()}, {}};
@@ -36,7 +39,7 @@ void query_programs::answer(net::node_base& node, gossip::incoming const& m, std
 asio::awaitable<void> query_programs::run(net::node_base& node, gossip::request_id to, std::vector<std::string> argv,
                                           net::child_input input) {
     auto const said = co_await runner_->run(std::move(argv), std::move(input));
-    --running_;
+    if (--running_ == 0) has_declined_ = false;
     if (said && said->size() > limits::payload)
         log_.log(log_level::warning,
                  "--on-query: the response has more than the limit of " + std::to_string(limits::payload) + " bytes");

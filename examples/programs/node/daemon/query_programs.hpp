@@ -48,6 +48,7 @@ private:
     std::vector<query_program> programs_;
     std::shared_ptr<program_runner> runner_;
     std::size_t running_ = 0;
+    bool has_declined_ = false; ///< and logged that, since no program last ran
     bool is_finishing_ = false;
     std::function<void()> on_finished_;
 };

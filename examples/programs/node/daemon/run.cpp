@@ -36,6 +36,7 @@
 #include <process/orphan_collector.hpp>
 #include <process/quiet_signals.hpp>
 #include <process/service_manager.hpp>
+#include <process/system.hpp>
 #include <settings/command_line.hpp>
 
 #include <algorithm>
@@ -80,6 +81,8 @@ public:
         refuse("cannot start the node: " + valid.error().message() +
                (is_too_large ? "; shorten or remove some labels, services or roles" : ""));
     }
+    /// Why the node would run without its saved state.
+    [[nodiscard]] std::optional<peerkit::error> store_trouble() const { return node_.memory().trouble; }
     /// @returns the exit code @throws refusal
     int run() {
         process::ignore_closed_pipes();
@@ -132,13 +135,19 @@ private:
             name_ = made->self().name;
             return std::move(*made);
         }
-        if (made.error().domain() == "store")
-            throw refusal{exit_failed, "--state-dir " + settings_.state_directory + ": " + plain_text(made.error())};
+        if (made.error().domain() == "store") {
+            bool const is_foreign = made.error().field() == "network";
+            throw refusal{
+                exit_failed,
+                "--state-dir " + settings_.state_directory + ": " + plain_text(made.error()) +
+                    (is_foreign ? "; it was used with another --network, so use that one or an empty directory" : "")};
+        }
         bool const port = made.error() == peerkit::net::net_error::port_in_use;
         bool const bind = made.error() == peerkit::net::net_error::bind_failed;
-        std::string const flag = port   ? "--port " + std::to_string(settings_.port)
-                                 : bind ? "--bind " + settings_.bind.to_string()
-                                        : "cannot create the node";
+        bool const is_privileged = bind && made.error().system_code() == std::errc::permission_denied;
+        std::string const flag = port || is_privileged ? "--port " + std::to_string(settings_.port)
+                                 : bind                ? "--bind " + settings_.bind.to_string()
+                                                       : "cannot create the node";
         throw refusal{exit_failed, flag + ": " + (port || bind ? plain_text(made.error()) : made.error().message())};
     }
     /// @returns the port at which other members and Prometheus reach the API or its metrics; 0: none
@@ -216,6 +225,7 @@ private:
         complete(health, node_, settings_);
         if (dns_) add_dns_troubles(*dns_, health.troubles);
         for (std::string& trouble : reporter_.troubles()) health.troubles.push_back(std::move(trouble));
+        for (std::string& trouble : handlers_.troubles()) health.troubles.push_back(std::move(trouble));
     }
     void serve_metrics() {
         metrics_->on_health([this](peerkit::net::node_health& health) { complete_health(health); });
@@ -423,13 +433,24 @@ int run(run_settings& settings, reader const& given) {
     if (settings.new_cluster && has_all_map_files(settings))
         settings.warnings.emplace_back("the maps exist, so remove --new-cluster; with it, this node would serve empty "
                                        "maps if it lost its files");
+    if (!settings.check_only && process::is_root_in_foreign(settings.state_directory))
+        settings.warnings.emplace_back("--state-dir belongs to another user, who cannot read what root writes there; "
+                                       "restore its owner with chown -R before that user runs the node");
     if (!settings.check_only) return program{settings, given}.run();
     program_settings::print_warnings(settings.warnings);
     program_settings::dry_run trial;
     copy_state(settings, trial);
     settings.record_file.clear();
     settings.level = log_level::error;
-    trial.run([&] { program{settings, given}.prepare(); });
+    trial.run([&] {
+        program node{settings, given};
+        node.prepare();
+        if (auto const trouble = node.store_trouble())
+            program_settings::print_warnings(
+                {"--state-dir: the node would run without saved state: " + plain_text(*trouble)});
+    });
+    for (std::string const& name : trial.quarantined())
+        program_settings::print_warnings({"--state-dir: " + name + " is damaged, so the node would set it aside"});
     std::string described = given.describe();
     for (std::string const& note : api_notes(settings)) described += "# " + note + "\n";
     return program_settings::print(described);

@@ -72,8 +72,9 @@ PEERKIT_DECL std::string error_json(error const& what, state_mark const& mark, b
     auto const known = as_registry_error(what);
     json_writer out;
     out.open('{').key("error").open('{').field("code", code_of(known.value_or(registry_error::malformed)));
+    bool const has_limit = what.detail() == error_detail::limit;
     std::string const text = !message.empty() ? std::string{message}
-                             : known          ? std::string{what.sentence()}
+                             : known          ? std::string{what.sentence()} + (has_limit ? what.numbers() : "")
                                               : what.message();
     std::size_t size = std::min<std::size_t>(text.size(), 511); // clients refuse an answer with a longer message
     while (size != 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80U) --size; // not within a character
