@@ -18,7 +18,8 @@ using peerkit::gossip::event_kind;
 
 TEST_CASE("a channel returns its events in order, and none once closed") {
     asio::io_context loop;
-    auto const channel = std::make_shared<event_channel>(loop.get_executor(), 8);
+    auto const channel =
+        std::make_shared<event_channel>(loop.get_executor(), peerkit::net::detail::event_capacity{8, 8});
     channel->push({.kind = event_kind::member_up});
     channel->push({.kind = event_kind::member_dead});
     std::vector<event_kind> read;
