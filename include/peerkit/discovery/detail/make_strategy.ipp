@@ -234,7 +234,7 @@ template <typename S>
             auto names = dns_pattern::create(std::move(made));
             if (names) return any_strategy{std::move(*names)};
             error const& why = names.error();
-            if (why == discovery_error::bad_range) {
+            if (why == discovery_error::bad_range || why == discovery_error::too_large) {
                 return fail(options.place(why, options.has("last") ? "last" : "first", false));
             }
             if (why == discovery_error::bad_pattern) {

@@ -119,7 +119,7 @@ namespace detail {
 } // namespace detail
 
 PEERKIT_DECL std::string provider_table::explain(std::string_view text, error const& why) const {
-    if (why.excess()) return detail::cause_of(why); // it has no offset
+    if (why.excess() && why.detail() != error_detail::offset) return detail::cause_of(why); // nothing to point at
     auto const strategy = parse_provider(text);
     auto at = static_cast<std::size_t>(why.position());
     if (std::size_t const comma = detail::comma_after_value(text, at); comma != text.npos) {
