@@ -55,6 +55,7 @@ std::vector<row> const of_node{
     {"--advertise-observed", kind::yes_no, "on", "maybe"},
     {"--relay", kind::yes_no, "on", "maybe"},
     {"--relay-rate", kind::number, "16MiB", "257"},
+    {"--entry-memory", kind::number, "128MiB", "0"},
     {"--role", kind::list, "web;db", open_quote},
     {"--capability", kind::list, "gpu", open_quote},
     {"--label", kind::list, "note='rack 3, left'", "zone"},
