@@ -270,7 +270,7 @@ class TwoMachines(OneMachine):
         found = eventually(lambda: Base.browse(self, "pk0", 1))
         self.assertEqual(len(found), 1, found)
         self.assertIn(f"instance={name} ", found[0])
-        self.assertIn("port=9123 address=fd00:77::1 text=v=1", found[0])
+        self.assertRegex(found[0], r"port=9123 address=fd00:77::1 address=fe80:\S+ text=v=1")
         self.stop(node)
 
     def test_a_resolver_that_knows_only_unicast_is_answered(self):

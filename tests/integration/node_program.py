@@ -363,7 +363,7 @@ class Api(Case):
         node = self.node("--name", "solo", *words)
         health = node.health()
         self.assertEqual((health["status"], health["name"], health["id"]), ("ok", "solo", node.id))
-        self.assertEqual(health["counts"], {"alive": 1, "suspect": 0, "dead": 0, "left": 0})
+        self.assertEqual(health["counts"], {"alive": 1, "suspect": 0, "dead": 0, "left": 0, "replaced": 0})
         itself = health["members"][0]
         self.assertEqual(itself["labels"], {"zone": "a=b", "quote": 'say "\\x"'})
         [offered] = itself["services"]

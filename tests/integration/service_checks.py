@@ -105,7 +105,7 @@ class ServiceChecks(NodeCase):
             port = serve_https(self, handler, files).server_address[1]
             flags += ["--service", name, "--check-service", f"{name}=https://127.0.0.1:{port}/ ca_file={files[0]}"]
         node = self.start(0, *flags, "--check-interval", "1", "--check-timeout", "2", "--check-failures", "1")
-        self.until(lambda: "timed out" in self.call("services", "hanging").stdout)
+        self.until(lambda: "hanging is critical: discovery: the operation timed out" in node.log.read_text())
         self.until(lambda: self.health_at(node, "n0") == {"hanging": "critical", "endless": "passing"})
 
     def test_a_command_may_print_any_amount(self):

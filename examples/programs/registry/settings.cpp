@@ -130,15 +130,13 @@ void check_system(settings const& s, program_settings::reader const& given) {
         std::string const directory = process::text_of(process::path_of(s.database).parent_path());
         std::error_code ignored;
         bool const is_directory = std::filesystem::is_directory(process::path_of(s.database), ignored);
-        if (is_directory) refuse_path("--db", s.database, EISDIR);
-        // Only the last level of the directory is created.
-        bool const has_directory =
-            directory.empty() || std::filesystem::is_directory(process::path_of(directory), ignored);
-        bool const is_file = !has_directory && std::filesystem::exists(process::path_of(directory), ignored);
-        refuse_path("--db", s.database,
-                    is_file         ? ENOTDIR
-                    : has_directory ? process::try_directory(process::path_of(directory.empty() ? "." : directory))
-                                    : program_settings::why_not_made(directory, false));
+        std::string const place = directory.empty() ? "." : directory;
+        refuse_path("--db", s.database, is_directory ? EISDIR : program_settings::why_not_made(place, true));
+        // SQLite needs to create files beside the database, and only the last level of its directory is created.
+        int const why = std::filesystem::exists(process::path_of(place), ignored)
+                            ? process::try_directory(process::path_of(place))
+                            : program_settings::why_not_made(place, false);
+        if (why != 0) throw refusal{exit_failed, given.named("--db", s.database) + ": " + std::strerror(why)};
     }
     if (!s.snapshots.empty())
         refuse_path("--snapshots", s.snapshots, program_settings::why_not_made(s.snapshots, true));

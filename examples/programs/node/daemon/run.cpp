@@ -91,6 +91,7 @@ public:
         if (recorder_) await_record_signal();
         node_.on_event([this](peerkit::gossip::event const& what) { on_event(what); });
         node_.on_notice([this](peerkit::discovery::notice const& told) { notices_.add(node_, told); });
+        prepare();
         reporter_.log(log_level::info,
                       "node " + name_ + " " + node_.id().to_string() + " listens on " + node_.local().to_string() +
                           (settings_.open_network ? ", open network '" : ", network '") + settings_.network + "'" +
@@ -101,7 +102,6 @@ public:
         tell_memory();
         answer_status_queries(node_);
         (void)node_.on_message("", [this](peerkit::gossip::incoming const& m) { on_message(m); });
-        prepare();
         if (api_) serve_api();
         if (metrics_) serve_metrics();
         if (dns_) dns_->serve(node_);
