@@ -191,6 +191,7 @@ PEERKIT_DECL std::string provider_table::advise(provider_text const& strategy, e
         if (key != nullptr && why == discovery_error::bad_option && why.field() == one.key)
             return peerkit::explain(one.key, one.value, std::string{why.sentence()} + "; it takes: " + key->help);
         if (why != discovery_error::bad_entry && why != discovery_error::too_large) continue;
+        if (why.excess() && one.value.find_first_not_of("0123456789") == std::string::npos) continue; // not a list
         auto const list = parse_peers(one.value);
         if (!list) return one.key + ": " + explain_peers(list.error());
         if (!list->refused.empty()) return to_string(list->refused.front(), one.key);

@@ -22,7 +22,7 @@ TEST_CASE("a running node is healthy and ready, and a stopped one is unhealthy")
     CHECK(now.well);
     std::string const text = to_json(now);
     CHECK(text.starts_with(R"({"status":"ok","id":")" + host.id().to_string() + R"(","name":"a",)"));
-    CHECK(text.find(R"("counts":{"alive":1,"suspect":0,"dead":0,"left":0})") != std::string::npos);
+    CHECK(text.find(R"("counts":{"alive":1,"suspect":0,"dead":0,"left":0,"replaced":0})") != std::string::npos);
     CHECK(peerkit::net::readiness_json(now) == R"({"ready":true,"reasons":[]})");
     host.stop();
     CHECK_FALSE(peerkit::net::health_of(host).well);
