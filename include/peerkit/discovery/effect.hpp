@@ -191,10 +191,10 @@ struct http_request {
     std::string key_file{};  ///< PEM file with the key of the client certificate
     /// If not 0, the request completes after this many complete lines of the body, and the reply has only these. For
     /// replies that never end, such as event streams. If `max_bytes` is 0 as well, it completes with the head.
-    /// `SIZE_MAX` reads the whole body, but ends it without an error at `max_bytes`.
     std::size_t enough_lines = 0;
     /// The host name for SNI, certificate verification and the Host header; empty: the host of `url`.
     std::string server_name{};
+    bool truncate_body = false; ///< a body beyond `max_bytes` is cut off there instead of failing the request
     [[nodiscard]] friend bool operator==(http_request const&, http_request const&) = default;
 };
 

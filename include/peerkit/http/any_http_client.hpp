@@ -39,10 +39,11 @@ struct detail::braced<discovery::http_request> {
     std::string const& key_file = defaults<discovery::http_request>().key_file;
     std::size_t enough_lines = defaults<discovery::http_request>().enough_lines;
     std::string const& server_name = defaults<discovery::http_request>().server_name;
+    bool truncate_body = defaults<discovery::http_request>().truncate_body;
 
     operator discovery::http_request() const {
-        return {method,    url,     target,    headers,  body,         timeout,
-                max_bytes, ca_file, cert_file, key_file, enough_lines, server_name};
+        return {method,  url,       target,   headers,      body,        timeout,      max_bytes,
+                ca_file, cert_file, key_file, enough_lines, server_name, truncate_body};
     }
 };
 /// @endcond

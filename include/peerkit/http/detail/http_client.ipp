@@ -163,7 +163,7 @@ struct http_client::shared {
                 auto const opened = co_await connection->open(stop, resolver, origin, files, until, trust);
                 if (!opened) co_return fail(opened.error());
             }
-            http_parser parser = http_parser::of_answer(what.max_bytes, what.enough_lines);
+            http_parser parser = http_parser::of_answer(what.max_bytes, what.enough_lines, what.truncate_body);
             http_exchange const ended = co_await connection->exchange(text, parser);
             if (std::exchange(again, false) && !ended.answered) {
                 if (stop->stopped()) co_return fail(cancelled);
@@ -171,7 +171,7 @@ struct http_client::shared {
                 continue;
             }
             // Whoever accepts a part of the body does not need close_notify to prove that it is whole.
-            if (ended.broken && what.enough_lines == SIZE_MAX && !stop->stopped()) (void)parser.finish();
+            if (ended.broken && what.truncate_body && !stop->stopped()) (void)parser.finish();
             if (!parser.complete()) co_return fail(connection->failure(ended));
             http_message got = parser.take();
             std::string_view const encoding = got.header("content-encoding");

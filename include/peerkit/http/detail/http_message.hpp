@@ -55,13 +55,15 @@ class http_parser {
 public:
     /// For a server.
     [[nodiscard]] static http_parser of_requests(http_request_limits const& limits) noexcept {
-        return http_parser{true, limits, 0};
+        return http_parser{true, limits, 0, false};
     }
     /// For a client.
     /// @param enough_lines if not 0, the answer is complete after so many lines of its body, wherever that ends;
     /// if `max_body` is 0 as well, after its head
-    [[nodiscard]] static http_parser of_answer(std::size_t max_body, std::size_t enough_lines = 0) noexcept {
-        return http_parser{false, {std::size_t{64} << 10U, 128, max_body}, enough_lines};
+    /// @param truncates the answer is also complete after `max_body` bytes of a longer body
+    [[nodiscard]] static http_parser of_answer(std::size_t max_body, std::size_t enough_lines = 0,
+                                               bool truncates = false) noexcept {
+        return http_parser{false, {std::size_t{64} << 10U, 128, max_body}, enough_lines, truncates};
     }
 
     /// Takes bytes up to the end of the message. @returns how many were used: fewer than given once it is complete.
@@ -89,8 +91,9 @@ public:
 private:
     enum class where : std::uint8_t { start, header, body, chunk_size, chunk_end, trailer, done, failed };
 
-    http_parser(bool requests, http_request_limits const& limits, std::size_t enough_lines) noexcept
-        : limits_{limits}, enough_lines_{enough_lines}, lines_left_{enough_lines}, requests_{requests} {}
+    http_parser(bool requests, http_request_limits const& limits, std::size_t enough_lines, bool truncates) noexcept
+        : limits_{limits}, enough_lines_{enough_lines}, lines_left_{enough_lines}, truncates_{truncates},
+          requests_{requests} {}
 
     /// @param detail a position, or a `limit_excess`
     template <typename Detail>
@@ -113,6 +116,7 @@ private:
 
     http_request_limits limits_;
     std::size_t enough_lines_, lines_left_; ///< of the body; 0: all
+    bool truncates_;
     http_message made_;
     std::string line_;           ///< as much as has come of it
     std::string host_;           ///< of a target that is a URL

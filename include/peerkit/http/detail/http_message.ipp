@@ -44,7 +44,7 @@ PEERKIT_DECL bool http_parser::awaits_continue() const noexcept {
 
 PEERKIT_DECL http_message http_parser::take() {
     http_message whole = std::move(made_);
-    *this = http_parser{requests_, limits_, enough_lines_};
+    *this = http_parser{requests_, limits_, enough_lines_, truncates_};
     return whole;
 }
 
@@ -69,8 +69,7 @@ PEERKIT_DECL void http_parser::take_body(std::string_view& rest) {
     }
     std::string& body = made_.body;
     if (std::size_t const room = limits_.body - body.size(); part.size() > room) {
-        if (enough_lines_ != SIZE_MAX)
-            return refuse(net_error::http_body_too_large, bytes_over(limits_.body), "http body");
+        if (!truncates_) return refuse(net_error::http_body_too_large, bytes_over(limits_.body), "http body");
         part = part.substr(0, room);
         enough = true;
     }
@@ -227,7 +226,7 @@ PEERKIT_DECL void http_parser::on_head_end(std::uint64_t begin) {
         at_ = where::done;
         return;
     }
-    if (lines_left_ == 0 && left_ > limits_.body)
+    if (!truncates_ && lines_left_ == 0 && left_ > limits_.body)
         return refuse(net_error::http_body_too_large, bytes_over(limits_.body, left_), "http body");
     if (!requests_ && !chunked_ && !has_length_) {
         to_end_ = true;
@@ -242,7 +241,7 @@ PEERKIT_DECL void http_parser::on_chunk_size(std::string_view line, std::uint64_
     std::string_view const extension = http_syntax::trimmed(line.substr(static_cast<std::size_t>(end - line.data())));
     if (wrong != std::errc{} || (!extension.empty() && extension.front() != ';'))
         return refuse(net_error::http_bad_chunk, begin, "http body");
-    if (lines_left_ == 0 && left_ > limits_.body - made_.body.size())
+    if (!truncates_ && lines_left_ == 0 && left_ > limits_.body - made_.body.size())
         return refuse(net_error::http_body_too_large, bytes_over(limits_.body), "http body");
     at_ = left_ == 0 ? where::trailer : where::body;
 }

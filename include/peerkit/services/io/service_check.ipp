@@ -221,7 +221,7 @@ PEERKIT_DECL asio::awaitable<check_result> detail::run_https_check(std::shared_p
     asked->key_file = std::move(what.key_file);
     asked->server_name = std::move(what.server_name);
     asked->max_bytes = max_check_body;
-    asked->enough_lines = SIZE_MAX;
+    asked->truncate_body = true;
     auto const reply = co_await client.request(std::move(stop), std::move(*asked));
     co_return reply ? detail::by_status(reply->status) : detail::critical(reply.error());
 }

@@ -197,6 +197,17 @@ TEST_CASE("another answer may follow on the connection unless this one says othe
     CHECK_FALSE(kept("HTTP/1.1 200 OK\r\n\r\nbody"));
 }
 
+TEST_CASE("a parser that truncates ends a long body at the limit, and reads a shorter one whole") {
+    for (std::size_t const limit : {4U, 5U, 9U}) {
+        http_parser parser = http_parser::of_answer(limit, 0, true);
+        REQUIRE(parser.feed("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nab\n"));
+        CHECK_FALSE(parser.complete());
+        REQUIRE(parser.feed("cd"));
+        REQUIRE(parser.complete());
+        CHECK(parser.take().body == std::string{"ab\ncd"}.substr(0, limit));
+    }
+}
+
 TEST_CASE("the first error is final") {
     http_parser parser = http_parser::of_answer(10);
     CHECK_FALSE(parser.feed("nonsense\r\n"));
