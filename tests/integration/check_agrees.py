@@ -2,6 +2,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # --check accepts exactly the settings and stored state with which a program starts, and changes nothing.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
+import os
 import pathlib
 import random
 import shutil
@@ -133,6 +134,19 @@ class CheckAgrees(NodeCase):
         for mode, warning in ((0o700, "gossip_state.json is damaged"), (0o777, "would run without saved state")):
             state.chmod(mode)
             self.assertIn(warning, subprocess.run(words, capture_output=True, text=True, timeout=PATIENCE, check=True).stderr)
+
+    def test_it_fails_if_it_cannot_check_the_stored_state(self) -> None:
+        environment = {**os.environ, "TMPDIR": str(self.scratch / "missing")}
+        for words in (self.node_words(self.scratch / "state"), [REGISTRY, "--db", self.scratch / "r.db"]):
+            check = subprocess.run([*words, "--check"], capture_output=True, text=True, timeout=PATIENCE, check=False,
+                                   env=environment)
+            self.assertEqual(check.returncode, 1)
+            self.assertIn("writable directory in TMPDIR", check.stderr)
+
+    def test_a_long_map_name_is_refused_with_its_length_and_the_limit(self) -> None:
+        words = [*self.node_words(self.scratch / "state"), "--check", "--map", "m" * 41]
+        check = subprocess.run(words, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertRegex(check.stderr, "up to 40 .* has 41")
 
     def test_an_oversized_record_is_refused_with_its_size_and_the_limit(self) -> None:
         words = [PROGRAM, "--open-network", "--check", *(f"--label=note{i}={'x' * 120}" for i in range(10))]

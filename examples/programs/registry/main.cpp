@@ -117,13 +117,13 @@ private:
     process::orphan_collector orphans_{loop_};
 };
 
-/// Points the settings at a copy of the database, or at none if it cannot be made.
+/// Points the settings at a copy of the database.
 void copy_database(settings& s, program_settings::dry_run& trial) {
     std::filesystem::path const real = process::path_of(s.database);
     std::string const name = process::text_of(real.filename());
     std::string const copy =
         trial.copy("--db", real.has_parent_path() ? process::text_of(real.parent_path()) : ".", {{name}});
-    s.database = copy.empty() ? "" : copy + "/" + name;
+    s.database = copy + "/" + name;
     s.snapshots.clear();
 }
 

@@ -14,7 +14,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 #include <fstream>
 #include <random>
 #include <system_error>
@@ -71,9 +70,8 @@ std::string dry_run::copy(std::string const& flag, std::string const& directory,
         real_ = directory;
         return copy_ = process::text_of(copied);
     } catch (fs::filesystem_error const& failure) {
-        std::fprintf(stderr, "warning: %s was not checked: cannot make a temporary copy: %s\n", flag.c_str(),
-                     failure.code().message().c_str());
-        return {};
+        throw refusal{exit_failed, flag + ": --check cannot make a temporary copy: " + failure.code().message() +
+                                       "; run it as the owner of these files, with a writable directory in TMPDIR"};
     }
 }
 

@@ -30,7 +30,8 @@ public:
     ~dry_run();
 
     /// Copies files of a directory, which need not exist, with their permissions and its own. Call it once.
-    /// @returns the path of the copy; an empty one, after a warning that names `flag`, if it cannot be made
+    /// @returns the path of the copy
+    /// @throws refusal that names `flag`, if the copy cannot be made
     [[nodiscard]] std::string copy(std::string const& flag, std::string const& directory,
                                    std::vector<file_group> const& files);
     /// Calls `start`. A refusal that it throws is passed on with the real directory in place of the copy.

@@ -187,7 +187,10 @@ held_map read_map(value const& v) {
     auto const [name, copies] = split(v.text);
     std::string const expected = v.named() + ": expected NAME or NAME=COPIES";
     if (name.empty()) refuse(expected + ", without spaces around the '='");
-    if (!data::check_map_name(name)) refuse(expected + "; a name has up to 40 letters, digits, '-', '_' and '.'");
+    if (auto const checked = data::check_map_name(name); !checked) {
+        refuse(expected + "; a name has up to 40 letters, digits, '-', '_' and '.'" +
+               (checked.error().excess() ? ", and this one has " + std::to_string(name.size()) : ""));
+    }
     if (name.size() == v.text.size()) return {name};
     if (copies.size() != 1 || copies[0] < '1' || copies[0] > '8') refuse(expected + ", with 1 to 8 copies");
     return {name, static_cast<std::size_t>(copies[0] - '0')};

@@ -15,7 +15,6 @@ void copy_state(run_settings& settings, program_settings::dry_run& trial) {
     // Only its header can keep a map from opening. The rest may be gigabytes, and a node survives any damage to it.
     for (held_map const& map : settings.maps) files.push_back({map.name + ".", std::size_t{1} << 20U});
     settings.state_directory = trial.copy("--state-dir", settings.state_directory, files);
-    if (settings.state_directory.empty()) settings.store = store_kind::memory;
 }
 
 } // namespace node_program
