@@ -183,6 +183,17 @@ class KeptServices(NodeCase):
         self.restart()
         self.assertEqual(self.services(), {"job": "no check has passed yet"})
 
+    def test_a_failure_to_save_the_last_reports_is_logged(self):
+        node = self.start(0, "--state-dir", self.state, "--service", "job", "--check-service", "job=ttl:1h")
+        for _ in range(2):  # the renewal is saved only at the exit
+            self.done("set-health", "job", "passing")
+            self.until((self.state / "health.json").exists)
+        (self.state / "health.json").unlink()
+        (self.state / "health.json").mkdir()
+        node.process.terminate()
+        node.process.wait(timeout=PATIENCE)
+        self.assertIn("health reports will not survive a restart", node.log.read_text())
+
     def test_a_restart_does_not_extend_a_report(self):
         self.state.mkdir(mode=0o700)
         ages = {"expired": 3601, "expiring": 3597, "fresh": 60}

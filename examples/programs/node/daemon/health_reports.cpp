@@ -38,8 +38,8 @@ peerkit::service_health reported_health(std::string_view name) {
 struct health_reports::pending_write {
     std::mutex mutex;
     std::optional<std::string> text;
-    std::promise<void> finished;
-    std::future<void> has_finished = finished.get_future();
+    std::promise<peerkit::result<void>> finished;
+    std::shared_future<peerkit::result<void>> outcome = finished.get_future();
 
     bool replace(std::string const& newer) {
         std::lock_guard const locked{mutex};
@@ -53,7 +53,7 @@ struct health_reports::pending_write {
         auto const saved = write_service_file(directory, reports_file, taken);
         // Best effort: a stale "passing" must not come back.
         if (!saved) static_cast<void>(write_service_file(directory, reports_file, ""));
-        finished.set_value();
+        finished.set_value(saved);
         return saved;
     }
 };
@@ -91,7 +91,7 @@ void health_reports::record(std::string const& service, peerkit::service_health 
     latest = {health, std::move(reason), unix_time(), latest.saved_time};
     if (is_renewal && !has_failed_ && std::chrono::abs(latest.time - latest.saved_time) < time_to_live / 10) return;
     // A change of health is on the disk before it is acknowledged, unless the disk is slow enough to stall the node.
-    if (auto const write = save(); write && !is_renewal) write->has_finished.wait_for(std::chrono::milliseconds{200});
+    if (auto const write = save(); write && !is_renewal) write->outcome.wait_for(std::chrono::milliseconds{200});
 }
 
 std::optional<peerkit::net::ttl_report> health_reports::last(std::string const& service) const {
@@ -109,6 +109,7 @@ void health_reports::flush() {
         std::ranges::any_of(reports_, [](auto const& entry) { return entry.second.time != entry.second.saved_time; }))
         save();
     writer_.join();
+    if (last_write_) on_saved(last_write_->outcome.get()); // `join` cancels the handlers
 }
 
 std::shared_ptr<health_reports::pending_write> health_reports::save() {
