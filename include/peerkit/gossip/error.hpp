@@ -65,7 +65,7 @@ enum class gossip_error : std::uint16_t {
     ruled_out,              ///< The application does not allow this node to contact the address.
     exchange_over_budget,   ///< Full exchanges with one address, or with all, took too much time lately.
     other_version,          ///< The other node speaks no version of the protocol that this node speaks.
-    request_failed,         ///< The other member's handler failed.
+    request_failed,         ///< The receiver's handler failed.
     request_answer_lost,    ///< The other member has handled the request, but does not keep the answer any more.
     contact_over_budget,    ///< Too many first contacts and new streams of senders that did not prove who they are.
     address_unproven,       ///< A member asked for more than an address gets at which it has not answered yet.
@@ -140,7 +140,7 @@ struct domain_of<gossip::gossip_error> {
         {ruled_out, "ruled_out", "the application does not allow this node to contact the address"},
         {exchange_over_budget, "exchange_over_budget", "the rate limit for full state exchanges was exceeded"},
         {other_version, "other_version", "the two nodes have no protocol version in common"},
-        {request_failed, "request_failed", "the other member's handler failed; see that member's log"},
+        {request_failed, "request_failed", "the receiver's handler failed; see its log"},
         {request_answer_lost, "request_answer_lost", "the other member handled the request, but the response was lost"},
         {contact_over_budget, "contact_over_budget",
          "too many first contacts and new connections from unauthenticated senders"},

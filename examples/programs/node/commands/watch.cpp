@@ -136,7 +136,8 @@ int print_keys(api_target const& api) {
     print_table(rows);
     if (!complete) put_line("run `peerkit-node info` on the machines of the members that did not respond");
     if (different.size() > 1)
-        put_line("the members have different keys; run `peerkit-node rotate-key` to finish the rotation");
+        put_line("the members have different keys; finish the rotation with `peerkit-node rotate-key`, or in their key "
+                 "files if you began it there");
     return complete && different.size() == 1 ? exit_ok : exit_failed;
 }
 

@@ -36,7 +36,9 @@ PEERKIT_DECL result<std::uint64_t> broadcasts::send(context node, std::string_vi
     }
     if (!is_batched && is_congested(node, is_large))
         return fail(gossip_error::too_many_messages, 0, "broadcasts in the cluster");
-    if (!send_limit_.take(now)) return fail(gossip_error::too_many_messages, 0, "broadcasts_per_second");
+    if (!send_limit_.take(now))
+        return fail(gossip_error::too_many_messages, count_over(node.tunables().broadcasts_per_second),
+                    "broadcasts_per_second");
     if (is_batched) {
         if (!joins_batch) begin_batch(node, session);
         batch_.add(topic, payload);
