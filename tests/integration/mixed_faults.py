@@ -9,6 +9,7 @@ import time
 
 from address_translation import inside
 from harness import skipping
+from harness.discovery_lab import DiscoveryCase
 from namespaces import PORT, PROGRAM, LabTest, Machine, missing, until
 from two_releases import OLD, build_release
 
@@ -116,6 +117,27 @@ class MixedFaults(LabTest):
         until(lambda: all(victim.name not in m.members() for m in self.new), "the new nodes forget it", *self.new)
         self.assert_settles(self.machines)
         self.assertEqual([m.name for m in self.new if victim.name in m.members()], [])
+
+
+class ReservedAddresses(DiscoveryCase):
+    def test_a_cluster_in_a_reserved_range_is_upgraded_and_rolled_back(self):
+        hosts = [self.renumbered(number, f"240.4.0.{number}/24") for number in (1, 2, 3)]
+
+        def start(host, program):
+            state = self.key.with_name(host.name)
+            host.start(self.key, "--peers", "240.4.0.1,240.4.0.2", "--state-dir", state, program=program)
+
+        for host in hosts:
+            start(host, OLD)
+        self.join(*hosts)
+        for program in PROGRAM, OLD:
+            for host in hosts:
+                host.close()
+                host.log.clear()
+                start(host, program)
+                self.join(*hosts)
+                time.sleep(3)  # several probe periods
+                self.assertEqual([m["state"] for h in hosts for m in h.members().values()], ["alive"] * 9)
 
 
 if __name__ == "__main__":

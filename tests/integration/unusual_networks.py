@@ -8,10 +8,9 @@ import subprocess
 import sys
 
 from harness import skipping
-from harness.discovery_lab import DiscoveryCase, Host, main
+from harness.discovery_lab import NIC, DiscoveryCase, Host, main
 from namespaces import API, PATIENCE, PORT, PROGRAM, ip, until
 
-NIC = "to-site1"
 HOLD_MDNS_PORT = """
 import socket, time
 held = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
@@ -36,14 +35,6 @@ int getifaddrs(void* list) { errno = EAFNOSUPPORT; return -1; }
 
 
 class Routable(DiscoveryCase):
-    def renumbered(self, number: int, *addresses: str) -> Host:
-        host = self.host(number)
-        ip("link", "set", NIC, "addrgenmode", "none", where=host.space)
-        ip("addr", "flush", "dev", NIC, where=host.space)
-        for address in addresses:
-            ip("addr", "add", address, "dev", NIC, *(["nodad"] if ":" in address else []), where=host.space)
-        return host
-
     def test_nodes_in_a_reserved_range_advertise_their_addresses_and_a_loopback_one_for_release_0_4(self) -> None:
         one, two = self.renumbered(1, "240.4.0.1/24"), self.renumbered(2, "240.4.0.2/24")
         one.start(self.key, "--advertise", "240.4.0.1")

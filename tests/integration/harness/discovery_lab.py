@@ -6,9 +6,11 @@ import pathlib
 import subprocess
 from typing import Any
 
-from namespaces import PATIENCE, PROGRAM, LabTest, Machine, missing, until
+from namespaces import PATIENCE, PROGRAM, LabTest, Machine, ip, missing, until
 
 from harness import skipping
+
+NIC = "to-site1"
 
 
 class Host(Machine):
@@ -38,6 +40,14 @@ class DiscoveryCase(LabTest):
     def host(self, number: int, *other_subnets: str) -> Host:
         host = Host(self.lab, number, "site1", *other_subnets)
         self.addCleanup(host.close)
+        return host
+
+    def renumbered(self, number: int, *addresses: str) -> Host:
+        host = self.host(number)
+        ip("link", "set", NIC, "addrgenmode", "none", where=host.space)
+        ip("addr", "flush", "dev", NIC, where=host.space)
+        for address in addresses:
+            ip("addr", "add", address, "dev", NIC, *(["nodad"] if ":" in address else []), where=host.space)
         return host
 
     def write(self, name: str, text: str) -> pathlib.Path:

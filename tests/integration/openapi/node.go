@@ -42,6 +42,7 @@ func readStatus(api *node.DefaultAPIService, peerID string) {
 	expect(len(ok(api.ListKeyIds(ctx).Execute()).Keys), 1)
 	expect(len(ok(api.ListScrapeTargets(ctx).Execute())), 2)
 	expect(ok(api.GetHistory(ctx).Execute()).Samples[0].TimeMs > 1<<32, true)
+	expect(len(ok(api.GetHistory(ctx).Last(1).Execute()).Samples), 1)
 }
 
 func describeNode(api *node.DefaultAPIService) {
@@ -70,6 +71,7 @@ func exchangeMessages(api *node.DefaultAPIService) {
 	events.find(`"event":"lagged"`)
 	ok(api.Broadcast(ctx, "deploy").Body("version 7").Execute())
 	events.find("version 7")
+	expect(strings.Contains(ok(api.StreamEvents(ctx).Poll(true).Execute()), "version 7"), true)
 
 	streamed, messages := streaming()
 	ok(api.Subscribe(streamed).Prefix("a/").Execute())
