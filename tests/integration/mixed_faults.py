@@ -120,12 +120,19 @@ class MixedFaults(LabTest):
 
 
 class ReservedAddresses(DiscoveryCase):
-    def test_a_cluster_in_a_reserved_range_is_upgraded_and_rolled_back(self):
+    def test_every_node_reaches_the_upgraded_ones_during_an_upgrade_and_a_rollback(self):
+        """Nodes of 0.4 advertise only 127.0.0.1 here, and suspect each other even without an upgrade."""
         hosts = [self.renumbered(number, f"240.4.0.{number}/24") for number in (1, 2, 3)]
+        programs = {}
 
         def start(host, program):
+            programs[host], host.log = program, []
             state = self.key.with_name(host.name)
             host.start(self.key, "--peers", "240.4.0.1,240.4.0.2", "--state-dir", state, program=program)
+
+        def upgraded_nodes_are_reached():
+            upgraded = [host for host in hosts if programs[host] == PROGRAM]
+            return all(host.uses(other) == f"240.4.0.{other.number}" for host in hosts for other in upgraded)
 
         for host in hosts:
             start(host, OLD)
@@ -133,11 +140,10 @@ class ReservedAddresses(DiscoveryCase):
         for program in PROGRAM, OLD:
             for host in hosts:
                 host.close()
-                host.log.clear()
                 start(host, program)
-                self.join(*hosts)
+                until(upgraded_nodes_are_reached, "all reach the upgraded nodes at their addresses", *hosts)
                 time.sleep(3)  # several probe periods
-                self.assertEqual([m["state"] for h in hosts for m in h.members().values()], ["alive"] * 9)
+                self.assertTrue(upgraded_nodes_are_reached())
 
 
 if __name__ == "__main__":
