@@ -5,10 +5,13 @@
 import collections
 import concurrent.futures
 import functools
+import http.client
 import itertools
 import json
 import os
+import random
 import subprocess
+import threading
 import urllib.request
 
 from map_operations import KEYS, OperationsCase
@@ -143,6 +146,53 @@ class Upgrade(OperationsCase):
                 self.assertEqual(list(self.scratch.rglob("*quarantined*")), [])
             while self.nodes:
                 self.nodes.pop().kill()
+
+    def try_request(self, method, path, body, node):
+        """Returns no status if the node is restarting."""
+        try:
+            return self.request(method, path, body, node=node)
+        except (OSError, http.client.HTTPException):
+            return None, b""
+
+    def keep_writing(self, name, client, has_ended):
+        """Writes new keys through random nodes, and returns the acknowledged ones. Each holds its own name."""
+        rng, acknowledged = random.Random(client), []
+        for number in itertools.count():
+            if has_ended.wait(0.002):
+                return acknowledged
+            key = f"{client}-{number}"
+            if self.try_request("PUT", f"/maps/{name}/{key}", key.encode(), rng.randrange(4))[0] == 200:
+                acknowledged.append(key)
+            if name == "sessions" and acknowledged:  # a read of a replicated map may be stale
+                key = rng.choice(acknowledged)
+                response = self.try_request("GET", f"/maps/{name}/{key}", None, rng.randrange(4))
+                self.assertTrue(response == (200, key.encode()) or response[0] in (None, 503), (key, response))
+
+    def test_the_upgrade_notes_lose_no_write_of_clients_that_never_pause(self):
+        self.start_old(stored=True)
+        self.wait_for_maps()
+        has_ended = threading.Event()
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            writers = [(name, pool.submit(self.keep_writing, name, client, has_ended))
+                       for client, name in enumerate(["flags", "sessions"] * 2)]
+            try:
+                for node in self.nodes:
+                    subprocess.run([PROGRAM, *map(str, node.command[1:]), "--check"], capture_output=True, check=True)
+                for program, (number, node) in itertools.product((PROGRAM, OLD), enumerate(self.nodes)):
+                    node.command[0] = program
+                    self.restart(number)
+                    self.wait_for_maps()
+            finally:
+                has_ended.set()
+        for (name, writer), node in itertools.product(writers, range(4)):
+            expected = {(key, key) for key in writer.result()}
+            self.assertGreater(len(expected), 100)
+            self.until(lambda name=name, node=node, expected=expected: expected <= self.items(name, node),
+                       f"node {node} has every acknowledged key of {name}")
+
+    def items(self, name, node):
+        listing = json.loads(self.request("GET", f"/maps/{name}?limit=1000000", node=node)[1])
+        return {(item["key"], item["value"]) for item in listing["values"]}
 
     def test_the_upgrade_steps_can_be_taken_beforehand(self):
         steps = ["--store", "memory", "--map-fail-on-loss", "--api-bind", "127.0.0.1", "--strict"]
