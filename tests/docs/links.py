@@ -16,7 +16,7 @@ RULES = {
     "file": "a link names a file of this repository, relative to the page, or a complete URL",
     "heading": "a link to #heading names a heading of that page: in lower case, hyphens for blanks, no punctuation",
     "page": "a comment or message names a page that exists",
-    "step": 'a message that says \'see upgrade step "Title"\' names a heading of the upgrade notes',
+    "step": 'a message that says \'see upgrade step "Title"\' names a row of the table in the upgrade notes',
     "unreached": "every page can be reached from README.md by links",
 }
 LINK = re.compile(r"\]\(\s*<?([^)\s>]+)>?[^)]*\)|^ {0,3}\[[^\]]+\]:\s*(\S+)|\b(?:href|src)=\"([^\"]+)\"", re.MULTILINE)
@@ -80,7 +80,8 @@ def check(root: Path) -> Iterator[tree.Finding]:
     for path in texts.keys() - reached:
         yield tree.Finding("unreached", path.relative_to(root.resolve()).as_posix(), 1, "no page links to it")
     notes = texts.get((root / "docs/reference/upgrade.md").resolve(), "")
-    steps = re.findall(r"^#+ (.+)$", notes, re.MULTILINE)
+    table = notes.partition("\n| Step |")[2].partition("\n\n")[0]
+    steps = re.findall(r"^\| \[?([\w +]+)[]|]", table.replace(" |", "|"), re.MULTILINE)
     for path in tree.committed(root):
         if path.resolve() not in texts and path.name != "selftest.py":
             for number, line in enumerate(path.read_text(encoding="utf-8", errors="replace").splitlines(), 1):
