@@ -2,7 +2,7 @@
 openapi: 3.1.0
 info:
   title: peerkit node API
-  version: 0.4.0
+  version: 0.5.0
   description: |
     The HTTP API of peerkit-node; docs/reference/http.md explains its behaviour. Later releases may add fields.
 

@@ -4,7 +4,7 @@
 openapi: 3.1.0
 info:
   title: peerkit registry
-  version: 0.4.0
+  version: 0.5.0
   license:
     name: Boost Software License 1.0
     identifier: BSL-1.0

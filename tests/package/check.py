@@ -44,6 +44,7 @@ TELLING = {
 # For those who compile the library by hand.
 BY_HAND = ("peerkit/net/src.hpp", "peerkit/src.hpp")
 HEADERS_ALONE = "-DPEERKIT_COMPILE_ONCE=OFF"
+FIND_COMPOSED = "find_package(peerkit REQUIRED COMPONENTS discovery cares_resolver)"
 
 
 class Failed(Exception):
@@ -290,8 +291,7 @@ def check_composed_node(world, find_peerkit, *options):
 
 def case_composed(world):
     """The composed example builds against the installed package and joins, without any code of the optional products."""
-    find_peerkit = "find_package(peerkit REQUIRED COMPONENTS discovery cares_resolver)"
-    check_composed_node(world, find_peerkit, f"-DCMAKE_PREFIX_PATH={world.prefix}")
+    check_composed_node(world, FIND_COMPOSED, f"-DCMAKE_PREFIX_PATH={world.prefix}")
 
 
 def case_composed_from_git(world):
@@ -301,8 +301,8 @@ def case_composed_from_git(world):
     world.run(*git, "init", "--initial-branch=main")
     world.run(*git, "add", ".")
     world.run(*git, "commit", "--message=peerkit")
-    declare = f"FetchContent_Declare(peerkit GIT_REPOSITORY {repository.as_uri()} GIT_TAG main)"
-    check_composed_node(world, f"include(FetchContent)\n{declare}\nFetchContent_MakeAvailable(peerkit)")
+    snippet = "\n".join(world.documented("FetchContent_Declare"))
+    check_composed_node(world, re.sub(r"https://\S+", repository.as_uri(), snippet))
 
 
 def case_libraries_between(world):
@@ -516,6 +516,7 @@ def case_vcpkg(world):
     for package in ("peerkit", "asio", "unofficial-sodium", "c-ares", "lz4", "unofficial-sqlite3", "yaml"):
         if not found.get(f"{package}_DIR", "").startswith(str(installed)):
             raise Failed(f"the consumer did not take {package} from the vcpkg layout")
+    check_composed_node(world, FIND_COMPOSED, f"-DCMAKE_PREFIX_PATH={installed}")
 
 
 def vcpkg_overlay(words, where):
@@ -651,11 +652,22 @@ def case_conan(world):
     if "Platform" in output:
         raise Failed(f"a dependency still came from the platform:\n{output}")
 
+    generated = world.own / "generated"
+    world.run(
+        conan, "install", f"--requires=peerkit/{world.version}", "-s", "compiler.cppstd=20", *with_options,
+        "-g", "CMakeDeps", "-g", "CMakeToolchain", "--output-folder", generated, environment=environment,
+    )
+    check_composed_node(
+        world, FIND_COMPOSED, f"-DCMAKE_TOOLCHAIN_FILE={generated / 'conan_toolchain.cmake'}",
+        "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O0",
+    )
+
 
 def case_readme(world):
     """FetchContent and a bare compiler, as the README shows them."""
     world.copy_library(world.own / "peerkit")  # next to the project "host"
     snippet = "\n".join(world.documented("FetchContent_Declare"))
+    snippet = re.sub(r"GIT_REPOSITORY [^)]+", 'SOURCE_DIR "${CMAKE_CURRENT_SOURCE_DIR}/../peerkit"', snippet)
 
     program = world.own / "main.cpp"
     program.write_text(

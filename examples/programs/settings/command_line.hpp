@@ -30,7 +30,7 @@ struct foreign_word {
     std::string_view advice;  ///< such as "write --peers"
 };
 
-/// "peerkit-node 0.4.0"
+/// "peerkit-node 0.5.0"
 std::string versioned(std::string const& program);
 
 /// Prints on standard output. @returns the exit code

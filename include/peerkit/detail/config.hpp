@@ -6,7 +6,7 @@
 /// Version of this copy of peerkit. CMake and the packages read these three lines; nothing else states the
 /// version.
 #define PEERKIT_VERSION_MAJOR 0
-#define PEERKIT_VERSION_MINOR 4
+#define PEERKIT_VERSION_MINOR 5
 #define PEERKIT_VERSION_PATCH 0
 
 /// Every declaration lives in this inline namespace. It is named after the last release that removed names, so objects
