@@ -31,13 +31,15 @@ TABLE = re.compile(r"(<!-- table: ([\w -]+) -->\n)(.*?)(<!-- end of table -->)",
 TABLES: "dict[str, tuple[str, tuple[str, ...], Callable[[], list[str]]]]" = {
     "events": ("events", ("Event", "Printed as", "Description"), facts.events),
     "errors": ("errors", (), facts.errors),
-    "tunables": ("tunables", ("Field", "`lan`", "`wan`", "`local`", "Description"), facts.tunables),
+    "tunables": ("tunables", (), facts.tunables),
     "node_config": ("tunables", ("Field", "Description"), facts.node_config),
     "strategies": ("strategies", ("Strategy", "Key", "Description"), lambda: facts.strategies(FOLDER / "peerkit-discover")),
     "metrics": ("metrics", ("Metric", "Description"), facts.metrics),
     "registry routes": ("http", ("Request", "Description"), facts.registry_routes),
+    "common flags": ("flags", (), lambda: facts.common_flags(PROGRAMS)),
+    "command flags": ("flags", ("Command", "Flag", "Description"), lambda: facts.command_flags(FOLDER / "peerkit-node")),
     **{
-        program.name: ("flags", ("Flag", "Variable", "Description"), functools.partial(facts.flags, program)) for program in PROGRAMS
+        program.name: ("flags", ("Flag", "Description"), functools.partial(facts.flags, program, PROGRAMS)) for program in PROGRAMS
     },
 }
 DESCRIBED = {"events", "errors", "tunables", "node_config"}
@@ -68,7 +70,7 @@ def descriptions(text: str) -> "dict[str, str]":
 def table(name: str, current: str) -> str:
     """Generates a table, carrying over the descriptions from its current text."""
     _, columns, generate = TABLES[name]
-    head = [facts.row(*columns), "|" + "---|" * len(columns)] if columns else []
+    head = facts.head(*columns) if columns else []
     lines = generate()
     if name in DESCRIBED:
         written = descriptions(current)
@@ -90,7 +92,8 @@ def check_tables() -> "Iterator[str]":
 def fix_tables() -> None:
     for page in sorted({page for page, _, _ in TABLES.values()}):
         text = TABLE.sub(lambda one: one[1] + (table(one[2], one[3]) if one[2] in TABLES else one[3]) + one[4], page_text(page))
-        (ROOT / f"docs/reference/{page}.md").write_text(text)
+        if text != page_text(page):
+            (ROOT / f"docs/reference/{page}.md").write_text(text)
 
 
 def check_routes(page: str) -> "Iterator[str]":

@@ -1,11 +1,13 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Reads from the code what tables of the manual say: flags, events, errors, tunables, strategies, metrics and routes.
 """Each function returns the lines of a table, without its head, or with the heads if there are several."""
+import functools
 import pathlib
 import re
 import subprocess
 import textwrap
 from collections.abc import Iterator
+from typing import NamedTuple
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 INCLUDE = ROOT / "include/peerkit"
@@ -56,6 +58,8 @@ SELF_EXPLANATORY_ERRORS = {
 }
 DECLARATION = re.compile(r"(?:[\w:<>*]+ )?(\w+(?:, \w+)*)(?:\s*=\s*([^;]*?)|\{\})?\s*[;,]?$")
 
+# The manual names a flag's variable only if it is not the program's prefix followed by the flag's name.
+VARIABLE_PREFIXES = {"peerkit-node": "PEERKIT_", "peerkit-registry": "PEERKIT_REGISTRY_", "peerkit-discover": "PEERKIT_DISCOVER_"}
 FLAG = re.compile(  # in the output of --help
     r"  (?P<name>--[\w-]+)(?: (?P<kind>[^\s(]\S*))?"
     r"(?: \((?:default: (?P<default>[^;)]+))?(?:; )?(?:variable: (?P<variable>\w+))?\))?"
@@ -72,6 +76,10 @@ def read(name: str) -> str:
 
 def row(*cells: str) -> str:
     return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+
+
+def head(*columns: str) -> "list[str]":
+    return [row(*columns), "|" + "---|" * len(columns)]
 
 
 def code(*words: str) -> str:
@@ -130,9 +138,10 @@ def errors() -> "list[str]":
         if unknown := (internal | plain) - set(names):
             raise NoFact(f"facts.py classifies errors that are not in {header}: {', '.join(sorted(unknown))}")
         lines += ["", f"## {domain}_error"]
-        rows = [row(code(name), meaning[name]) for name in names if name not in internal | plain]
+        # What follows a semicolon in a message is advice, which the last column gives.
+        rows = [row(code(name), meaning[name].partition("; ")[0]) for name in names if name not in internal | plain]
         if rows:
-            lines += ["", "| Error | Message | What to do |", "|---|---|---|", *rows]
+            lines += ["", *head("Error", "Message", "What to do"), *rows]
         if plain:
             lines += ["", *textwrap.wrap(f"The message is enough for {code(*(name for name in names if name in plain))}.", 120)]
     return lines[1:]
@@ -152,13 +161,18 @@ def value(text: str) -> str:
 
 
 def tunables() -> "list[str]":
+    """One table of the tunables that depend on the profile, and one of the others."""
     text = read("gossip/tunables.hpp")
     profiles = [dict(re.findall(r"t\.(\w+) = (.*);", body(text, f"tunables {name}()"))) for name in ("wan", "local")]
-    lines = []
+    varying = head("Field", "`lan`", "`wan`", "`local`", "Description")
+    fixed = head("Field", "Default", "Description")
     for name, default in members(body(text, "struct tunables")):
         values = [value(default), *(value(profile.get(name, default)) for profile in profiles)]
-        lines.append(row(code(name), *(values if len(set(values)) > 1 else [values[0], "", ""])))
-    return lines
+        if len(set(values)) > 1:
+            varying.append(row(code(name), *values))
+        else:
+            fixed.append(row(code(name), values[0]))
+    return [*varying, "", "The other tunables are the same in every profile:", "", *fixed]
 
 
 def node_config() -> "list[str]":
@@ -194,33 +208,79 @@ def commands(help_text: str) -> "list[str]":
     return ["run", *(name for group in groups for name in group.split(", "))]
 
 
+@functools.cache
 def help_pages(program: pathlib.Path) -> "dict[str, str]":
     """What --help prints for each command; a program without commands has one page."""
     first = run(program, "--help")
     return {name: run(program, name, "--help") for name in commands(first)} if "COMMAND" in first else {"": first}
 
 
-def flags(program: pathlib.Path) -> "list[str]":
-    """Groups of flags, and the commands that have some of their own. What stands above already is left out."""
+class Flag(NamedTuple):
+    name: str
+    kind: str  # of its value, such as PORT
+    default: str
+    variable: str
+    meaning: str
+
+    def cells(self, prefix: str) -> "tuple[str, str]":
+        """Names the variable unless it is `prefix` and the flag's name. Without a prefix, it is usual to have none."""
+        usual = prefix and prefix + self.name[2:].upper().replace("-", "_")
+        text = self.meaning + (f" (default: {self.default})" if self.default else "")
+        if self.variable != usual:
+            text += f". Variable: {code(self.variable) if self.variable else 'none'}"
+        return code(f"{self.name} {self.kind}".strip()), text
+
+
+def help_flags(page: str) -> "Iterator[tuple[str, Flag]]":
+    """Each flag in the output of --help, with the heading of its group."""
+    group = ""
+    for part in re.split(r"\n(?=\S|  \S)", page):
+        first, *meaning = part.splitlines() or [""]
+        if heading := re.fullmatch(r"(\S.*):", first):
+            group = heading[1]
+        if flag := FLAG.fullmatch(first):
+            yield group, Flag(**flag.groupdict(""), meaning=" ".join(line.strip() for line in meaning if line))
+
+
+def program_flags(program: pathlib.Path) -> "list[tuple[str, str, str]]":
+    """The group and cells of each flag of a program, or of its default command."""
+    page = next(iter(help_pages(program).values()))
+    return [(group, *flag.cells(VARIABLE_PREFIXES[program.name])) for group, flag in help_flags(page)]
+
+
+def common_flags(programs: "list[pathlib.Path]") -> "list[str]":
+    """The rule for variables, and the flags that are the same in all programs."""
+    first, *others = ([row(*cells) for _, *cells in program_flags(program)] for program in programs)
+    return [
+        *head("Program", "Variable prefix"),
+        *(row(code(program.name), code(VARIABLE_PREFIXES[program.name])) for program in programs),
+        *("", "All three programs accept these flags:", ""),
+        *head("Flag", "Description"),
+        *(line for line in first if all(line in lines for lines in others)),
+    ]
+
+
+def flags(program: pathlib.Path, programs: "list[pathlib.Path]") -> "list[str]":
+    """A program's flags by group, except for those that all `programs` have."""
+    common = common_flags(programs)
     lines: "list[str]" = []
-    for command, page in help_pages(program).items():
-        group = code(command) if command != "run" else ""
-        for part in re.split(r"\n(?=\S|  \S)", page):
-            first, *meaning = part.splitlines() or [""]
-            if heading := re.fullmatch(r"(\S.*):", first):
-                group = heading[1]
-            if flag := FLAG.fullmatch(first):
-                add_flag(flag, " ".join(line.strip() for line in meaning if line), group, lines)
+    for group, *cells in program_flags(program):
+        if (line := row(*cells)) not in common:
+            heading = row(f"**{group}**", "")
+            lines += [heading, line] if group and heading not in lines else [line]
     return lines
 
 
-def add_flag(flag: "re.Match[str]", meaning: str, group: str, to: "list[str]") -> None:
-    if flag["default"]:
-        meaning += f" (default: {flag['default']})"
-    line = row(code(f"{flag['name']} {flag['kind'] or ''}".strip()), code(flag["variable"]) if flag["variable"] else "", meaning)
-    heading = row(f"**{group}**", "", "")
-    if line not in to:
-        to += [line] if heading in to or not group.strip("`") else [heading, line]
+def command_flags(program: pathlib.Path) -> "list[str]":
+    """The flags that `run` lacks, each under the first command that has it."""
+    pages = help_pages(program)
+    listed = {flag for _, flag in help_flags(pages["run"])}
+    lines = []
+    for command, page in pages.items():
+        new = [flag for _, flag in help_flags(page) if flag not in listed]
+        listed.update(new)
+        lines += [row("" if index else code(command), *flag.cells("")) for index, flag in enumerate(new)]
+    return lines
 
 
 def flag_names(programs: "list[pathlib.Path]") -> "set[str]":
