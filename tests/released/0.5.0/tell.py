@@ -48,8 +48,8 @@ def tell_cluster(programs):
 
 def tell_damaged(programs):
     node = Daemon(programs, 3, ALONE)
-    until(lambda: node.get("/health")["maps"])
-    yield f"== a node that has found its file damaged; ready within 3 s: {bool(until(lambda: is_ready(node), 3))}"
+    names_damage = until(lambda: "damaged" in node.request("GET", "/ready")[1])
+    yield f"== a node that has found its file damaged; says so: {names_damage}; ready: {is_ready(node)}"
     yield f"  accept-loss exits with {node.run('accept-loss flags').returncode}; ready: {until(lambda: is_ready(node))}"
     yield f"  flags: {sorted(values(node, 'flags'))}"
     yield f"  exit status {end(node.process)}"
