@@ -114,6 +114,12 @@ class Operations(OperationsCase):
         self.assertEqual(self.keys("sessions"), set(KEYS))
         self.assertIn("nowhere to drain to", self.call("drain", status=1))
 
+    def test_a_refused_drain_leaves_no_map_draining(self):
+        self.form(2, "--map", "flags,sessions=2", stored=True)
+        self.call("drain", node=1)
+        self.assertIn("nowhere to drain to", self.call("drain", status=1))
+        self.assertEqual([state["draining"] for state in self.maps(0).values()], [False, False])
+
     def test_a_drain_survives_restarts_until_it_is_cancelled(self):
         self.form(2, "--map", "sessions=1", "--map", "flags", stored=True)
         self.fill("sessions")

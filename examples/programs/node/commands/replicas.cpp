@@ -76,8 +76,18 @@ drain_progress progress_of(node_answer const& health) {
 void start_drain(api_target const& node) {
     node_answer const health = health_summary(node);
     static_cast<void>(progress_of(health)); // before anything changes
-    for (simdjson::dom::element const& map : health.list("maps"))
-        change(node, "POST", "/drain/" + escaped(text_of(map, "name")), {}, operation_timeout);
+    std::vector<std::string> begun;
+    try {
+        for (simdjson::dom::element const& map : health.list("maps")) {
+            std::string const path = "/drain/" + escaped(text_of(map, "name"));
+            change(node, "POST", path, {}, operation_timeout);
+            if (bool was_draining = true; map["draining"].get(was_draining) == simdjson::SUCCESS && !was_draining)
+                begun.push_back(path);
+        }
+    } catch (refusal const&) { // a drain survives restarts, so one that is refused must leave no map draining
+        for (std::string const& path : begun) change(node, "DELETE", path, {}, operation_timeout);
+        throw;
+    }
 }
 
 int cancel_drain(api_target const& node) {
