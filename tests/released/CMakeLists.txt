@@ -1,5 +1,5 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The stored data of every release still opens, and what the manual of release 0.4 shows still works. See README.md.
+# The stored data of every release still opens, and what the manuals since 0.4 show still works. See README.md.
 
 set(documented "${CMAKE_CURRENT_SOURCE_DIR}/b810400f")
 
@@ -20,6 +20,7 @@ if(PEERKIT_BUILD_EXAMPLES)
     endforeach()
     add_script(b810400f.state "${documented}/stored.py")
     add_script(b810400f.settings "${documented}/cli.py")
+    add_script(0.5.0.settings "${CMAKE_CURRENT_SOURCE_DIR}/0.5.0/cli.py")
 endif()
 
 file(GLOB sources CONFIGURE_DEPENDS library/*.cpp)
@@ -42,8 +43,12 @@ if(PEERKIT_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 set(compile ${python} "${documented}/programs/compile.py" --folder "${CMAKE_CURRENT_BINARY_DIR}/batches"
     --compiler "${CMAKE_CXX_COMPILER}" "--launcher=${CMAKE_CXX_COMPILER_LAUNCHER}" "${PROJECT_SOURCE_DIR}/include")
-peerkit_add_test(released.b810400f.names LABELS released COMMAND ${compile} names)
-peerkit_add_test(released.b810400f.programs LABELS released COMMAND ${compile} programs)
+foreach(release IN ITEMS b810400f 0.5.0)
+    foreach(part IN ITEMS names programs)
+        peerkit_add_test(released.${release}.${part} LABELS released
+            COMMAND ${compile} ${part} --release "${CMAKE_CURRENT_SOURCE_DIR}/${release}/programs")
+    endforeach()
+endforeach()
 peerkit_add_test(released.b810400f.without_cmake LONG LABELS without_cmake COMMAND ${compile} modes)
 
 peerkit_add_test(released.b810400f.targets LABELS released

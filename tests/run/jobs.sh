@@ -58,7 +58,7 @@ job_programs() { # the programs and examples as real processes, the manual's com
     compile_each_file examples/programs # as a default build does
 }
 
-job_released() { # the stored data of every release, and what the manual of release 0.4 shows
+job_released() { # the stored data of every release, and what the manuals since 0.4 show
     install_basics git iproute2 util-linux
     configure test-gcc
     build_and_test released versions

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-"""Checks that the C++ in the manual of release 0.4 still compiles. It generates no code.
+"""Checks that the C++ in the manual of a release still compiles. It generates no code.
 
 names     the headers, names and fragments
 programs  the complete programs and examples
@@ -38,18 +38,18 @@ def batches(files):
         yield " ".join(file.name for file, _ in group), "".join([*includes, *bodies])
 
 
-def units(part, folder):
+def units(release, part, folder):
     """Yields the title, source file and flags of each compilation."""
-    fragments = HERE / "manual/fragments.cpp"
+    fragments = release / "manual/fragments.cpp"
     if part == "names":
-        yield from ((file.name, file, COMPILED) for file in (HERE / "names.cpp", fragments))
+        yield from ((file.name, file, COMPILED) for file in (release / "names.cpp", fragments))
     elif part == "modes":
         yield "header-only", HERE / "examples/members.cpp", []
         yield "separate compilation", HERE / "examples/members.cpp", ["-DPEERKIT_SEPARATE_COMPILATION"]
     else:
         linked = {HERE / f"examples/{name}.cpp" for name in EXPECTED}  # CMake builds these
         folder.mkdir(parents=True, exist_ok=True)
-        for title, text in batches(sorted(set(HERE.glob("*/*.cpp")) - linked - {fragments})):
+        for title, text in batches(sorted(set(release.glob("*/*.cpp")) - linked - {fragments})):
             batch = folder / title.split()[0]
             if not batch.exists() or batch.read_text() != text:  # ccache does not cache a file that has just changed
                 batch.write_text(text)
@@ -61,12 +61,13 @@ def main():
     parser.add_argument("include", type=pathlib.Path, help="the include directory of a checkout")
     parser.add_argument("part", choices=("names", "programs", "modes"))
     parser.add_argument("--folder", type=pathlib.Path, required=True, help="for generated source files")
+    parser.add_argument("--release", type=pathlib.Path, default=HERE, help="the `programs` of a later release than 0.4")
     parser.add_argument("--compiler", default="g++")
     parser.add_argument("--launcher", default="", help="such as ccache")
     given = parser.parse_args()
-    faults = [name for name in (HERE / "headers.txt").read_text().split() if not (given.include / name).exists()]
+    faults = [name for name in (given.release / "headers.txt").read_text().split() if not (given.include / name).exists()]
     command = [*filter(None, given.launcher.split(";")), given.compiler, *FLAGS, f"-I{given.include}"]
-    for title, source, flags in units(given.part, given.folder):
+    for title, source, flags in units(given.release, given.part, given.folder):
         began = time.monotonic()
         done = subprocess.run([*command, *flags, source], stdin=subprocess.DEVNULL, capture_output=True, text=True)
         print(f"{time.monotonic() - began:4.0f} s  {title}\n{done.stderr[:6000]}", end="", flush=True)
