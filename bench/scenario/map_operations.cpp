@@ -191,11 +191,15 @@ private:
     child_process process_;
 };
 
+/// The two kinds of map share a directory, so they need different names.
+template <typename Map>
+constexpr char const* stored_name = std::is_same_v<Map, net::replicated_map> ? "replicated" : "partitioned";
+
 template <typename Map>
 void store_keys(std::string const& directory, std::size_t keys) {
     child_process{[&] {
         one_loop nodes{1};
-        Map map = open_map<Map>(nodes[0], "bench", directory);
+        Map map = open_map<Map>(nodes[0], stored_name<Map>, directory);
         fill(nodes, map, keys);
     }}.wait();
 }
@@ -204,7 +208,7 @@ template <typename Map>
 child_process::usage restart(std::string const& directory, std::size_t keys) {
     return child_process{[&] {
                one_loop nodes{1};
-               Map const map = open_map<Map>(nodes[0], "bench", directory);
+               Map const map = open_map<Map>(nodes[0], stored_name<Map>, directory);
                nodes.until("the map is ready", [&] { return map.status().is_ready; });
                require(map.status().keys == keys, "the map has lost keys");
                std::_Exit(0); // like Redis, without freeing them
