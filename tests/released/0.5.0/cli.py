@@ -53,8 +53,10 @@ def check_routes(node, other):
     missing = [path for path in ("removed[]", "members[].name", "services[].port", "cursor") if lacks(first, path)]
     need(first["complete"] and not missing, f"GET /changes has the fields {missing}")
     other.run("set-label rack=7")
-    changed = until(lambda: [one for one in node.get(f"/changes?since={first['cursor']}")["members"] if one["labels"]])
-    need(changed and changed[0]["name"] == "n2", "GET /changes?since")
+    until(lambda: names("filter=rack=7"))
+    later = node.get(f"/changes?since={first['cursor']}")
+    labels = {member["name"]: member["labels"] for member in later["members"]}
+    need(not later["complete"] and labels.get("n2") == {"rack": "7"}, "GET /changes?since lists only changes")
 
 
 def check_commands(node, other):
