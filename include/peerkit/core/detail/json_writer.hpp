@@ -61,7 +61,8 @@ public:
     /// Writes a text or an address in quotes, a number, or `true` or `false`.
     /// @{
     json_writer& value(std::string_view text) { return commit(quote(text)); }
-    json_writer& value(char const* text) { return value(std::string_view{text}); }
+    // Inlined for one of two literals, this makes g++ -O3 report reads past their ends that cannot happen.
+    [[gnu::noinline]] json_writer& value(char const* text) { return value(std::string_view{text}); }
     template <typename Address>
         requires(Address::max_text_size != 0)
     json_writer& value(Address const& address) {
