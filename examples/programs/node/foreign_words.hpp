@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Commands and flags of Serf and Consul, each with advice. docs/reference/serf_and_consul.md has the same.
+// Commands and flags of Serf and Consul, each with advice.
 #ifndef PEERKIT_NODE_FOREIGN_WORDS_HPP
 #define PEERKIT_NODE_FOREIGN_WORDS_HPP
 

@@ -43,7 +43,7 @@ enum class data_error : std::uint16_t {
     needs_upgrade,          ///< A replica runs a release that lacks the call. No call of this release can cause it.
     not_key_owner,          ///< Only the node that set an ephemeral key in a replicated map can change its TTL.
     bad_backup,             ///< A backup is truncated or corrupt, or not a backup at all.
-    streams_unsupported,    ///< The member has not opened `net::streams`, or runs a release without them.
+    streams_unsupported,    ///< The member has not opened `net::streams`.
     no_listener,            ///< Nothing on the member listens for streams with that name.
     stream_limit,           ///< This node or the member has too many streams; position is the limit.
     stream_reset,           ///< The peer closed the stream, or has left, restarted or been declared dead.
@@ -96,7 +96,7 @@ struct domain_of<data::data_error> {
         {needs_upgrade, "a replica runs a release that does not support this call; upgrade it first"},
         {not_key_owner, "only the node that set an ephemeral key can change its TTL"},
         {bad_backup, "the file is not an intact backup of a map"},
-        {streams_unsupported, "the member has not enabled streams, or runs a release without them"},
+        {streams_unsupported, "the member has not enabled streams"},
         {no_listener, "the member has no listener with this name"},
         {stream_limit, "too many streams are open", limit},
         {stream_reset, "the peer has closed the stream or is gone"},

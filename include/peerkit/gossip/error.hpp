@@ -134,7 +134,7 @@ struct domain_of<gossip::gossip_error> {
         {request_busy, "request_busy", "the other member is busy with too many requests and did not handle this one"},
         {no_such_request, "no_such_request", "the request is unknown, was already answered, or has expired"},
         {name_taken, "name_taken", "another member has the same name and takes precedence"},
-        {unusable_address, "unusable_address", "the address is unspecified, multicast, broadcast or reserved"},
+        {unusable_address, "unusable_address", "the address is unspecified, multicast or broadcast"},
         {stream_unproven, "stream_unproven", "the other side of a TCP connection did not prove its identity"},
         {other_node_answers, "other_node_answers", "a different node answers at the member's address"},
         {ruled_out, "ruled_out", "the application does not allow this node to contact the address"},

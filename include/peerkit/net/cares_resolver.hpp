@@ -44,8 +44,8 @@ namespace net {
 /// later.
 ///
 /// It sends the questions itself and needs no threads, so many lookups can run at once. It adds no search domains:
-/// write names in full. Addresses in the hosts file follow those from DNS, for which the lookup then waits at most half
-/// a second. "localhost" and names that end with it are this machine.
+/// write names in full. Addresses in the hosts file follow those from DNS, for which a lookup that needs only one
+/// address then waits at most half a second. "localhost" and names that end with it are this machine.
 ///
 /// When one address family of a name has an answer, the lookup waits for the other for at most a quarter of a second.
 /// @par Example

@@ -95,7 +95,7 @@ struct domain_of<registry::registry_error> {
         {stale_record, 409, "stale_record", "the registry has a newer announcement of the node", version},
         {conflicting_record, 409, "conflicting_record",
          "the registry has another announcement with the same incarnation"},
-        {unknown_node, 404, "unknown_node", "the registry does not know the node or its lease; register again"},
+        {unknown_node, 404, "unknown_node", "the registry does not know the node or its lease"},
         {rate_limited, 429, "rate_limited", "too many requests from this source", wait},
         {table_full, 503, "table_full", "the registry has reached its node limit", wait},
         {too_many, 403, "too_many", "this source has reached its limit of registered nodes", limit},

@@ -285,7 +285,7 @@ void add_output(reader& all, run_settings& s) {
         .reloads = true;
     all.list("--on-event", s.events.programs, list_of::texts, "[EVENT,...=]PROGRAM",
              "Run a program for every event, or for the listed kinds, with the event as JSON on standard input. "
-             "Arguments are split on spaces; no shell is used",
+             "Arguments are quoted as in a shell, but nothing is expanded",
              read_event_program);
     all.list("--on-query", s.events.queries, list_of::texts, "TOPIC=PROGRAM",
              "Answer queries on this message topic with the program's output", read_query_program);

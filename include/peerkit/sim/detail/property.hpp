@@ -12,7 +12,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
 /// What must hold in every simulated cluster. The value of an enumerator is the number of the property, such as 8 for
-/// "P8"; docs/internals/simulator.md explains them all.
+/// "P8".
 enum class property : std::uint8_t {
     none = 0,                      ///< not a property: the node or the test broke a rule of the simulation
     only_grows = 3,                ///< the member list of a node never returns to older information
