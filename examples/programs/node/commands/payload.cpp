@@ -18,7 +18,7 @@ namespace {
 
 /// Whether a "-" follows the "--" after which all words are taken literally.
 bool has_quoted_dash(std::vector<std::string> const& words) {
-    return std::find(std::ranges::find(words, "--"), words.end(), "-") != words.end();
+    return std::find(std::ranges::find(words, std::string_view{"--"}), words.end(), "-") != words.end();
 }
 
 } // namespace

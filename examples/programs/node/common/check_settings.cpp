@@ -159,7 +159,8 @@ void check_maps(run_settings const& s, reader const& given) {
 
 /// A node without seeds serves its maps at once, so an unset variable must not take the seeds away.
 void check_seeds(run_settings const& s, reader const& given) {
-    if (s.maps.empty() || s.discovery.strategy.name != "none" || std::ranges::count(s.discovery.modes, "none") != 0)
+    if (s.maps.empty() || s.discovery.strategy.name != "none" ||
+        std::ranges::count(s.discovery.modes, std::string_view{"none"}) != 0)
         return;
     for (char const* const flag : {"--peers", "--discover", "--strategy", "--registry", "--domain"}) {
         setting const& one = *given.find(flag);

@@ -68,7 +68,7 @@ namespace detail {
     if (source.name != "mdns") return {};
     std::vector<std::string> shared = provider_values{source, table.find(source.name)->schema}.list("share");
     shared.insert(shared.end(), {"gossip", "net"}); // always published
-    if (filters.has("filter") && std::ranges::count(shared, "name") == 0)
+    if (filters.has("filter") && std::ranges::count(shared, std::string_view{"name"}) == 0)
         return fail(filters.place(discovery_error::not_shared_by_mdns, "filter", false));
     if (filters.has("where") && !tests_only(filters.text("where"), shared))
         return fail(filters.place(discovery_error::not_shared_by_mdns, "where", false));

@@ -183,7 +183,7 @@ TEST_CASE_FIXTURE(suspended_handlers, "a slow coroutine event handler hears of 1
         (*listener)({.kind = event_kind::member_up});
         (*listener)({.kind = event_kind::entry_changed});
     }
-    CHECK(std::ranges::count(release(11'025), "up") == 10'000);
+    CHECK(std::ranges::count(release(11'025), std::string_view{"up"}) == 10'000);
 }
 
 TEST_CASE_FIXTURE(suspended_handlers, "a coroutine event handler gets the same events as a plain one") {
