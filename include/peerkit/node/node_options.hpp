@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NODE_NODE_OPTIONS_HPP
 #define PEERKIT_NODE_NODE_OPTIONS_HPP
 
+#include <peerkit/core/address_class.hpp>
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/network_id.hpp>
