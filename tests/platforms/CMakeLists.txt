@@ -7,6 +7,7 @@ project(peerkit_platform LANGUAGES C CXX)
 cmake_path(GET PROJECT_SOURCE_DIR PARENT_PATH tests)
 set(generated "${PROJECT_BINARY_DIR}/generated")
 set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # Zig has no scanner
 
 if(SOURCES)
     include(dependencies.cmake)
