@@ -389,6 +389,10 @@ function(peerkit_compile_bodies component include headers)
     set(gnu_options -fno-semantic-interposition --param=inline-unit-growth=200
         -ffold-simple-inlines --param=ggc-min-heapsize=4000000)
     target_compile_options(${bodies} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:${gnu_options}>")
+    if(MINGW AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CXX_FLAGS MATCHES "-O[1-3sgzf]")
+        # Without inlining, the names of the sections exceed the 10 MB that the assembler allows in an object file.
+        target_compile_options(${bodies} PRIVATE "$<$<NOT:$<CONFIG:Release,RelWithDebInfo,MinSizeRel>>:-Og>")
+    endif()
     if(peerkit_IS_TOP_LEVEL)
         target_link_libraries(${bodies} PRIVATE "$<TARGET_NAME_IF_EXISTS:peerkit_development>")
     elseif(NOT PEERKIT_LIBRARY_WARNINGS) # a project's warning flags, and its -Werror, are meant for its own code
