@@ -3,5 +3,9 @@
 
 string(APPEND CMAKE_EXE_LINKER_FLAGS_INIT " -static")
 list(APPEND CMAKE_SYSTEM_PREFIX_PATH "/usr/${triple}")
-list(APPEND CMAKE_SYSTEM_IGNORE_PREFIX_PATH /usr /usr/local)
+# find_package also looks beside each folder of PATH, where a conda environment has this machine's OpenSSL.
+cmake_path(CONVERT "$ENV{PATH}" TO_CMAKE_PATH_LIST host_prefixes)
+list(TRANSFORM host_prefixes REPLACE "/s?bin/?$" "")
+list(REMOVE_ITEM host_prefixes "" "/usr/${triple}" ${CMAKE_PREFIX_PATH})
+list(APPEND CMAKE_SYSTEM_IGNORE_PREFIX_PATH /usr /usr/local ${host_prefixes})
 set(ENV{PKG_CONFIG_LIBDIR} "/usr/${triple}/lib/pkgconfig")
