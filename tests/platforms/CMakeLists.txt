@@ -37,6 +37,9 @@ target_compile_options(peerkit_development INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-
 file(GLOB_RECURSE sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp"
     "${tests}/unit/simnet/*.cpp")
 list(FILTER sources EXCLUDE REGEX "/simnet/seeds\\.cpp$") # needs setenv and /proc
+if(CMAKE_CROSSCOMPILING_EMULATOR)
+    list(FILTER sources EXCLUDE REGEX "/io_errors\\.cpp$") # needs seccomp, which QEMU does not emulate
+endif()
 list(APPEND sources "${tests}/sim/determinism.cpp" "${tests}/unit/data/maps/storage/map_file.cpp")
 set(components core crypto json lz4 simnet)
 set(programs example_hello example_cache)
