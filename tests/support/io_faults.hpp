@@ -101,10 +101,11 @@ inline constexpr int path_calls[]{
     for (::pollfd ready{listener, POLLIN, 0}; (ready.revents & POLLHUP) == 0;) {
         if (::poll(&ready, 1, -1) <= 0 || (ready.revents & POLLIN) == 0) continue;
         seccomp_notif request{};
-        if (::ioctl(ready.fd, SECCOMP_IOCTL_NOTIF_RECV, &request) != 0) continue;
+        // The ioctl of musl takes an int, which these requests do not fit.
+        if (::syscall(SYS_ioctl, ready.fd, SECCOMP_IOCTL_NOTIF_RECV, &request) != 0) continue;
         seccomp_notif_resp verdict{request.id, 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE};
         if (inject_fault(request.data, fails)) verdict = {request.id, 0, -EIO, 0};
-        ::ioctl(ready.fd, SECCOMP_IOCTL_NOTIF_SEND, &verdict);
+        ::syscall(SYS_ioctl, ready.fd, SECCOMP_IOCTL_NOTIF_SEND, &verdict);
     }
     ::close(listener);
     finished.get();
